@@ -84,6 +84,7 @@ impl WorldBundle {
         self.text.len() + files.map(Vec::len).sum::<usize>()
     }
 
+    /// Writes the bundle as a zip whose entries are compressed by `method`.
     fn write_as(&self, method: CompressionMethod, to: impl Write + Seek) -> anyhow::Result<()> {
         let mut zip = ZipWriter::new(to);
         let mut add_file = |name: &str, bytes: &[u8]| -> anyhow::Result<()> {
@@ -120,6 +121,7 @@ impl WorldBundle {
         Self::read_at_most(bytes, unpacked_bytes_max_of_upload(bytes))
     }
 
+    /// Unpacks a bundle, and refuses it if its files would take more than `unpacked_bytes_max` together.
     fn read_at_most(bytes: &[u8], unpacked_bytes_max: usize) -> anyhow::Result<Self> {
         // The entries are the world file, the files that it names, and a card and a picture for each character.
         let entries_max = 1 + FILES_MAX + 2 * usize::try_from(CATALOGUE_MAX).unwrap_or(usize::MAX);
@@ -150,6 +152,7 @@ impl WorldBundle {
                 .filter(|_| file.is_file())
                 .with_context(|| format!("'{shown_name}' does not belong in a packed world"))?;
 
+            // The sizes that the entry declares are checked before anything is unpacked.
             if file.size() / RATIO_MAX > file.compressed_size() {
                 bail!("'{shown_name}' is packed more than {RATIO_MAX} to 1: {REPACK}");
             }
@@ -185,16 +188,21 @@ impl WorldBundle {
             }
         }
 
+        bundle.finish(text)
+    }
+
+    /// Completes an unpacked bundle with the bytes of its world file. Fails if there is none, or if a card is missing.
+    fn finish(mut self, world_file: Option<Vec<u8>>) -> anyhow::Result<Self> {
         let text =
-            text.with_context(|| format!("it is not a packed world: it has no '{WORLD}'"))?;
-        bundle.text =
+            world_file.with_context(|| format!("it is not a packed world: it has no '{WORLD}'"))?;
+        self.text =
             String::from_utf8(text).with_context(|| format!("'{WORLD}' is not UTF-8 text"))?;
-        for (slug, character) in &bundle.catalogue {
+        for (slug, character) in &self.catalogue {
             if character.card.is_empty() {
                 bail!("'{CATALOGUE}{slug}{PICTURE}' is a picture without a card");
             }
         }
-        Ok(bundle)
+        Ok(self)
     }
 }
 

@@ -208,6 +208,7 @@ impl<'a> Confinement<'a> {
         is_face || self.allows(OutsideKind::File, path)
     }
 
+    /// Says why the text may not name this file, model, port or queue, and what to do instead.
     fn problem(&self, name: OutsideName) -> PointedProblem {
         let value = shorten(&name.value);
         let on_the_machine =

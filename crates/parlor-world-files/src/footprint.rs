@@ -53,7 +53,11 @@ pub fn check_toml(text: &str) -> anyhow::Result<()> {
             with_thousands_separators(weight_max)
         );
     }
+    check_key_lengths(&source)
+}
 
+/// Refuses TOML that has a key of more than [`KEY_BYTES_MAX`] bytes.
+fn check_key_lengths(source: &toml_parser::Source<'_>) -> anyhow::Result<()> {
     let mut longest_key = 0;
     let mut note_key = |event: Event| {
         if event.kind() == EventKind::SimpleKey {

@@ -62,40 +62,51 @@ pub fn apply_with_consequences(
             continue;
         }
 
-        let document = document_of(&text).unwrap_or_default();
-        pending = match change {
-            // A mechanic that can't be switched with its comments kept is set or removed like any other table.
-            change if mechanic_of(&change).is_some() => vec![change],
-            FormChange::Append(pointer, mut fact) if pointer == "/facts" => {
-                if let Some(keys) = fact.as_object_mut() {
-                    keys.entry("uid").or_insert_with(|| json!(random_id()));
-                }
-                vec![FormChange::Append(pointer, fact)]
-            }
-            FormChange::Set(ref pointer, _) | FormChange::Remove(ref pointer)
-                if pointer.starts_with("/facts/") =>
-            {
-                let pin = fact_pin(&document, pointer, saved);
-                pin.into_iter().chain([change]).collect()
-            }
-            FormChange::Set(pointer, slug) if pointer.ends_with("/slug") => {
-                changes_for_new_slug(&document, pointer, slug)
-            }
-            FormChange::Set(pointer, name) => {
-                changes_for_rename(&document, pointer, name, saved, former)
-            }
-            FormChange::Append(pointer, character) => {
-                let character = complete_new_character(&document, character, saved, former);
-                vec![FormChange::Append(pointer, character)]
-            }
-            FormChange::Remove(pointer) => changes_for_removal(&document, pointer, saved),
-        };
+        pending = changes_for(change, &text, saved, former);
     }
 
     if pending.is_empty() {
         return Ok(text);
     }
     text_changes::apply(&text, &pending)
+}
+
+/// Returns `change` together with the changes that it brings with it, given the file's current `text`.
+fn changes_for(
+    change: FormChange,
+    text: &str,
+    saved: &dyn Fn() -> Option<Arc<World>>,
+    former: &[Slug],
+) -> Vec<FormChange> {
+    let document = document_of(text).unwrap_or_default();
+    match change {
+        // A mechanic that can't be switched with its comments kept is set or removed like any other table.
+        change if mechanic_of(&change).is_some() => vec![change],
+        FormChange::Append(pointer, mut fact) if pointer == "/facts" => {
+            if let Some(keys) = fact.as_object_mut() {
+                keys.entry("uid").or_insert_with(|| json!(random_id()));
+            }
+            vec![FormChange::Append(pointer, fact)]
+        }
+        FormChange::Set(ref pointer, _) | FormChange::Remove(ref pointer)
+            if pointer.starts_with("/facts/") =>
+        {
+            let pin = fact_pin(&document, pointer, saved);
+            pin.into_iter().chain([change]).collect()
+        }
+        FormChange::Set(pointer, slug) if pointer.ends_with("/slug") => {
+            changes_for_new_slug(&document, pointer, slug)
+        }
+        // The remaining changes that `has_consequences` accepts set a name, or add or remove a character.
+        FormChange::Set(pointer, name) => {
+            changes_for_rename(&document, pointer, name, saved, former)
+        }
+        FormChange::Append(pointer, character) => {
+            let character = complete_new_character(&document, character, saved, former);
+            vec![FormChange::Append(pointer, character)]
+        }
+        FormChange::Remove(pointer) => changes_for_removal(&document, pointer, saved),
+    }
 }
 
 /// True if a change needs more than its own edit: it switches a mechanic, adds or removes a character, adds a fact, or
@@ -162,16 +173,7 @@ fn changes_for_rename(
     // An entry without a written slug gets one now, if anything depends on the slug that followed from its old name.
     let mut slug = document.pointer(&format!("{entry}/slug")).cloned();
     if slug.is_none() {
-        slug = saved_slug(saved, &entry, old_name)
-            .or_else(|| slug_in_use(document, old_name))
-            .filter(|slug| !belongs_to_another(document, &entry, slug))
-            .or_else(|| {
-                if !entry.starts_with("/characters/") {
-                    return None;
-                }
-                slug_for_successor(document, name.as_str()?, saved, former)
-            })
-            .map(Value::String);
+        slug = slug_to_pin(document, &entry, old_name, &name, saved, former).map(Value::String);
         changes.extend(
             slug.clone()
                 .map(|slug| FormChange::Set(format!("{entry}/slug"), slug)),
@@ -197,6 +199,25 @@ fn changes_for_rename(
         .filter(|(_, value)| *value == old_name);
     changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, reference.clone())));
     changes
+}
+
+/// The slug to write into the renamed character or place at the pointer `entry`: the one that it had under `old_name`,
+/// if that is still needed and free, or else one that keeps a character from taking over another's.
+fn slug_to_pin(
+    document: &Value,
+    entry: &str,
+    old_name: &str,
+    new_name: &Value,
+    saved: &dyn Fn() -> Option<Arc<World>>,
+    former: &[Slug],
+) -> Option<String> {
+    let old_slug = saved_slug(saved, entry, old_name)
+        .or_else(|| slug_in_use(document, old_name))
+        .filter(|slug| !belongs_to_another(document, entry, slug));
+    if old_slug.is_some() || !entry.starts_with("/characters/") {
+        return old_slug;
+    }
+    slug_for_successor(document, new_name.as_str()?, saved, former)
 }
 
 /// True if `slug` belongs to another entry of the same list than `entry`. If no entry has written it down, it belongs

@@ -1,10 +1,13 @@
 //! The texts and files that a new world starts with, for `parlor new` and for the page.
 
 use super::bundle::WorldBundle;
-use super::confinement::{OutsideKind, attachments_dir, is_own_bus_name, outside_names};
+use super::confinement::{
+    OutsideKind, OutsideName, attachments_dir, is_own_bus_name, outside_names,
+};
 use super::{WorldLocation, located, packing, text_changes};
 use crate::bundled;
 use anyhow::{Context, anyhow, ensure};
+use parlor_cards::Card;
 use parlor_import::card::read_uploaded_card;
 use parlor_model::Slug;
 use parlor_model::text::name::NAME_CHARS_MAX;
@@ -118,16 +121,7 @@ pub fn from_cards(
         }
 
         let path = attachment_path(name, &card.slug(), &bytes);
-        let extension = card.parlor_extension();
-        let mut character = json!({ "name": free_name, "card": path, "dialect": "voice" });
-        for (key, list) in [
-            ("likes", extension.likes),
-            ("catchphrases", extension.catchphrases),
-        ] {
-            if !list.is_empty() {
-                character[key] = json!(list);
-            }
-        }
+        let character = character_table(&card, &free_name, &path);
         text_bytes += character.to_string().len();
         ensure!(
             text_bytes <= WORLD_TEXT_BYTES_MAX,
@@ -141,6 +135,21 @@ pub fn from_cards(
 
     world.change(&changes)?;
     Ok(world)
+}
+
+/// The `[[characters]]` entry for a card that is stored at `path`.
+fn character_table(card: &Card, name: &str, path: &str) -> Value {
+    let extension = card.parlor_extension();
+    let mut character = json!({ "name": name, "card": path, "dialect": "voice" });
+    for (key, list) in [
+        ("likes", extension.likes),
+        ("catchphrases", extension.catchphrases),
+    ] {
+        if !list.is_empty() {
+            character[key] = json!(list);
+        }
+    }
+    character
 }
 
 /// `name`, or the same with a number if it is taken. Names that differ only in case count as the same.
@@ -232,26 +241,7 @@ pub fn adopt(
             .push("its ports were left out: it is reached at the server's address".to_owned());
     }
 
-    let mut bus_changes = Vec::new();
-    let bus_names = outside
-        .iter()
-        .filter(|outside| outside.kind == OutsideKind::BusName);
-    for foreign in bus_names.filter(|outside| !is_own_bus_name(&outside.value, name)) {
-        // The old world's name is replaced if it is the prefix. Any other name gets the new world's name in front.
-        let new_bus_name = foreign
-            .value
-            .strip_prefix(old_name)
-            .filter(|rest| rest.starts_with(['.', '-']))
-            .map_or_else(
-                || format!("{name}.{}", foreign.value),
-                |rest| format!("{name}{rest}"),
-            );
-        bus_changes.push(set(&foreign.pointer, json!(new_bus_name)));
-    }
-    // The default name of a place's inbox doesn't include the world's.
-    if document["routing"]["inbox"] == "place" && document["routing"].get("queue").is_none() {
-        bus_changes.push(set("/routing/queue", json!("{world}.{place}-messages")));
-    }
+    let mut bus_changes = changes_for_bus(&document, &outside, old_name, name);
     if !bus_changes.is_empty() {
         changes.append(&mut bus_changes);
         world.notes.push(format!(
@@ -263,6 +253,33 @@ pub fn adopt(
     drop(document);
     world.change(&changes)?;
     Ok(world)
+}
+
+/// The changes that make every name on the message bus begin with the world's new `name`.
+fn changes_for_bus(
+    document: &Value,
+    outside: &[OutsideName],
+    old_name: &str,
+    name: &Slug,
+) -> Vec<FormChange> {
+    let mut changes = Vec::new();
+    let bus_names = outside
+        .iter()
+        .filter(|outside| outside.kind == OutsideKind::BusName);
+    for foreign in bus_names.filter(|outside| !is_own_bus_name(&outside.value, name)) {
+        // The old world's name is replaced if it is the prefix. Any other name gets the new world's name in front.
+        let new_bus_name = match foreign.value.strip_prefix(old_name) {
+            Some(rest) if rest.starts_with(['.', '-']) => format!("{name}{rest}"),
+            _ => format!("{name}.{}", foreign.value),
+        };
+        changes.push(set(&foreign.pointer, json!(new_bus_name)));
+    }
+
+    // The default name of a place's inbox doesn't include the world's.
+    if document["routing"]["inbox"] == "place" && document["routing"].get("queue").is_none() {
+        changes.push(set("/routing/queue", json!("{world}.{place}-messages")));
+    }
+    changes
 }
 
 fn set(pointer: &str, value: Value) -> FormChange {

@@ -298,6 +298,7 @@ fn write_list(list: &mut Array, entries: &[Json]) -> Result<(), String> {
     Ok(())
 }
 
+/// Adds `json` to the end of the list `item`, which is at `path`. A missing list is created.
 fn append(
     item: &mut Item,
     json: &Json,
@@ -426,17 +427,7 @@ fn remove(document: &mut DocumentMut, path: &[String]) -> Result<(), String> {
     let Some(parent) = find(document, parents) else {
         return Ok(());
     };
-    // A key that is no number matches no entry of a list.
-    let index = key.parse::<usize>().unwrap_or(usize::MAX);
-    match &mut *parent {
-        Item::ArrayOfTables(tables) if index < tables.len() => drop(tables.remove(index)),
-        Item::Value(Value::Array(list)) if index < list.len() => remove_entry(list, index),
-        other => drop(
-            other
-                .as_table_like_mut()
-                .and_then(|table| table.remove(key)),
-        ),
-    }
+    remove_child(parent, key);
     tidy(parent);
 
     // An empty `tell_if = {}` would be a mistake, whereas an empty table with a header switches a mechanic on.
@@ -448,12 +439,28 @@ fn remove(document: &mut DocumentMut, path: &[String]) -> Result<(), String> {
         return remove(document, parents);
     }
 
+    // Put the detached comments back where the mark was.
     let mut text = document.to_string();
     if let Some(offset) = comments_offset.filter(|offset| text.is_char_boundary(*offset)) {
         text.insert_str(offset, detached);
         *document = parse(&text)?;
     }
     Ok(())
+}
+
+/// Removes the entry of a list or the value of a table that `key` names, if there is one.
+fn remove_child(parent: &mut Item, key: &str) {
+    // A key that is no number matches no entry of a list.
+    let index = key.parse::<usize>().unwrap_or(usize::MAX);
+    match parent {
+        Item::ArrayOfTables(tables) if index < tables.len() => drop(tables.remove(index)),
+        Item::Value(Value::Array(list)) if index < list.len() => remove_entry(list, index),
+        other => drop(
+            other
+                .as_table_like_mut()
+                .and_then(|table| table.remove(key)),
+        ),
+    }
 }
 
 /// The existing item at `path`.

@@ -90,6 +90,7 @@ pub fn read(location: WorldLocation) -> Result<WorldReading, FailedReading> {
             .insert(absolute(path), stamp_of(path));
     }
 
+    // Every file that the world names is stamped just before it is read.
     let parsed = location.source().and_then(|source| {
         let dir = source.dir.as_deref().map(absolute);
         let world = parse_with(&source, &|file| {

@@ -27,7 +27,7 @@ const QUOTED_CHARS_MAX: usize = 80;
 /// Which of the characters and facts that a version lacks are reported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ComparisonScope {
-    /// Those that the latest version still had.
+    /// Those that the previous version still had.
     Edit,
     /// Also those that had left before.
     WholePast,
@@ -68,8 +68,8 @@ impl ComparedVersions<'_> {
         &self,
         store: &dyn WorldFileStore,
     ) -> PortResult<Option<EditConsequence>> {
-        let had_no_talks_before = !self.before.has_talks;
-        if has_talks(self.world) || !self.is_reported(had_no_talks_before) {
+        let is_loss_reported = self.before.has_talks || self.reports_earlier_losses();
+        if has_talks(self.world) || !is_loss_reported {
             return Ok(None);
         }
 
@@ -82,38 +82,30 @@ impl ComparedVersions<'_> {
         }))
     }
 
-    /// Whether something that the new version lacks is reported, given whether the latest version lacked it too.
-    fn is_reported(&self, was_already_gone: bool) -> bool {
-        !was_already_gone || self.scope == ComparisonScope::WholePast
+    /// Whether to report also what the previous version already lacked, and not only what this edit removes.
+    fn reports_earlier_losses(&self) -> bool {
+        self.scope == ComparisonScope::WholePast
     }
 
+    /// Says which facts that players know change or are removed in the new version.
     async fn consequences_for_facts(
         &self,
         store: &dyn WorldFileStore,
     ) -> PortResult<Vec<EditConsequence>> {
-        let mut unmatched_facts: HashMap<FactId, _> = self
-            .world
-            .plot
-            .facts
-            .all()
-            .zip(&self.identities.facts)
-            .enumerate()
-            .map(|(index, (fact, id))| (*id, (index, &**fact)))
-            .collect();
+        let mut unmatched_facts = self.new_facts_by_id();
         // Each earlier fact takes its successor out of the map, so the facts that remain there are the added ones.
-        let touched: Vec<_> = self
-            .before
-            .facts
-            .iter()
-            .filter_map(|old| match unmatched_facts.remove(&old.id) {
-                Some((index, new)) => {
-                    (new.text != old.text).then_some((old, FactFate::Changes(index, new)))
+        let mut touched = Vec::new();
+        for old in &self.before.facts {
+            match unmatched_facts.remove(&old.id) {
+                Some((index, new)) if new.text != old.text => {
+                    touched.push((old, FactFate::Changes(index, new)))
                 }
-                None => self
-                    .is_reported(old.has_left)
-                    .then_some((old, FactFate::Leaves)),
-            })
-            .collect();
+                None if !old.has_left || self.reports_earlier_losses() => {
+                    touched.push((old, FactFate::Leaves))
+                }
+                _ => {}
+            }
+        }
         let added: Vec<_> = unmatched_facts.into_values().collect();
 
         let mut consequences = Vec::new();
@@ -132,7 +124,19 @@ impl ComparedVersions<'_> {
         Ok(consequences)
     }
 
-    /// `added` holds the facts that are new in this version, with their indexes.
+    /// The facts of the new version, each with its index in the file, under the ids that matching gave them.
+    fn new_facts_by_id(&self) -> HashMap<FactId, (usize, &Fact)> {
+        let facts = self.world.plot.facts.all();
+        let mut facts_by_id = HashMap::new();
+        for (index, (fact, id)) in facts.zip(&self.identities.facts).enumerate() {
+            let fact: &Fact = fact;
+            facts_by_id.insert(*id, (index, fact));
+        }
+        facts_by_id
+    }
+
+    /// Says what the `players` who know the fact `old` get or lose. `added` holds the facts that are new in this
+    /// version, with their indexes.
     fn consequence_for_fact(
         &self,
         old: &OutlinedFact,
@@ -145,55 +149,73 @@ impl ComparedVersions<'_> {
 
         match fate {
             FactFate::Changes(index, new) => {
-                let uid = random_id();
-                let is_secret = !matches!(new.secrecy, FactSecrecy::None);
-                let effect = if is_secret && (old.has_left || !old.is_secret) {
-                    format!(
-                        "They would learn a secret in its place: {}",
-                        self.quoted(&new.text)
-                    )
-                } else {
-                    format!(
-                        "Their notebooks will have {} in its place",
-                        self.quoted(&new.text)
-                    )
-                };
-                EditConsequence {
-                    message: format!("{who_knows_it}. {effect}"),
-                    choice: Some(ConsequenceChoice {
-                        label: "It is another fact".to_owned(),
-                        advice: format!("if it is another fact, give it uid = \"{uid}\""),
-                        pointer: uid_pointer(*index),
-                        value: uid.to_string(),
-                    }),
-                }
+                self.consequence_of_change(old, *index, new, &who_knows_it)
             }
+            FactFate::Leaves => self.consequence_of_removal(old, added, &who_knows_it),
+        }
+    }
 
-            FactFate::Leaves => {
-                // If exactly one fact is added while this one leaves, it may well be a rewording.
-                let only_added = added.first().filter(|_| added.len() == 1 && !old.has_left);
-                // One click must not put a secret into the notebooks of those who knew a public fact.
-                let successor = added
-                    .iter()
-                    .find(|(_, new)| new.name.is_some() && new.name == old.name)
-                    .or(only_added)
-                    .filter(|(_, new)| old.is_secret || matches!(new.secrecy, FactSecrecy::None));
-                EditConsequence {
-                    message: format!(
-                        "{who_knows_it}. This version doesn't have it, so it is missing from their notebooks and saves"
-                    ),
-                    choice: successor.map(|(index, new)| ConsequenceChoice {
-                        label: "The new fact is the same one".to_owned(),
-                        advice: format!(
-                            "if {} is the same, give it uid = \"{}\"",
-                            self.quoted(&new.text),
-                            old.id
-                        ),
-                        pointer: uid_pointer(*index),
-                        value: old.id.to_string(),
-                    }),
-                }
-            }
+    /// Says that players get the text of `new`, the fact at `index`, in place of `old`. Offers to make it another fact.
+    fn consequence_of_change(
+        &self,
+        old: &OutlinedFact,
+        index: usize,
+        new: &Fact,
+        who_knows_it: &str,
+    ) -> EditConsequence {
+        let uid = random_id();
+        let is_secret = !matches!(new.secrecy, FactSecrecy::None);
+        let effect = if is_secret && (old.has_left || !old.is_secret) {
+            format!(
+                "They would learn a secret in its place: {}",
+                self.quoted(&new.text)
+            )
+        } else {
+            format!(
+                "Their notebooks will have {} in its place",
+                self.quoted(&new.text)
+            )
+        };
+        EditConsequence {
+            message: format!("{who_knows_it}. {effect}"),
+            choice: Some(ConsequenceChoice {
+                label: "It is another fact".to_owned(),
+                advice: format!("if it is another fact, give it uid = \"{uid}\""),
+                pointer: uid_pointer(index),
+                value: uid.to_string(),
+            }),
+        }
+    }
+
+    /// Says that players lose the fact `old`. Offers to treat one of the `added` facts as the same, if one is likely.
+    fn consequence_of_removal(
+        &self,
+        old: &OutlinedFact,
+        added: &[(usize, &Fact)],
+        who_knows_it: &str,
+    ) -> EditConsequence {
+        // If exactly one fact is added while this one leaves, it may well be a rewording.
+        let only_added = added.first().filter(|_| added.len() == 1 && !old.has_left);
+        // One click must not put a secret into the notebooks of those who knew a public fact.
+        let successor = added
+            .iter()
+            .find(|(_, new)| new.name.is_some() && new.name == old.name)
+            .or(only_added)
+            .filter(|(_, new)| old.is_secret || matches!(new.secrecy, FactSecrecy::None));
+        EditConsequence {
+            message: format!(
+                "{who_knows_it}. This version doesn't have it, so it is missing from their notebooks and saves"
+            ),
+            choice: successor.map(|(index, new)| ConsequenceChoice {
+                label: "The new fact is the same one".to_owned(),
+                advice: format!(
+                    "if {} is the same, give it uid = \"{}\"",
+                    self.quoted(&new.text),
+                    old.id
+                ),
+                pointer: uid_pointer(*index),
+                value: old.id.to_string(),
+            }),
         }
     }
 

@@ -47,6 +47,7 @@ impl WorldIdentities {
     }
 }
 
+/// The slug of each character of the new version, in the file's order. `used_slugs` are not given to a new character.
 fn match_cast(
     world: &World,
     document: &Value,
@@ -57,7 +58,7 @@ fn match_cast(
     let cast: Vec<_> = file_cast(world).collect();
     let mut slugs: Vec<_> = cast.iter().map(|who| who.slug.clone()).collect();
 
-    // A character keeps its slug if the text has it written down, or if the latest version has that slug and no two
+    // A character keeps its slug if the text has it written down, or if the previous version has that slug and no two
     // names have been swapped.
     let (settled, unsettled): (Vec<_>, Vec<_>) = (0..cast.len()).partition(|index| {
         let is_pinned = document["characters"][*index].get("slug").is_some();
@@ -75,6 +76,7 @@ fn match_cast(
         .iter()
         .filter(|who| !claimed.contains(&who.slug))
         .collect();
+    // Comparing each pair is slow, so the number of pairs is limited.
     unclaimed.truncate(PAIRS_MAX / unsettled.len().max(1));
 
     // The others take the slug of an earlier character that they resemble, by the surer rule first.
@@ -137,6 +139,8 @@ fn is_same_character(who: &Character, old: &OutlinedCharacter) -> bool {
     who.name == old.name && (!old.has_left || is_described_like(who, old))
 }
 
+/// The id of each fact of the new version, in the file's order: that of the earlier fact that it continues, or else the
+/// uid in the text, or else a new one.
 fn match_facts(world: &World, document: &Value, before: &WorldOutline) -> Vec<FactId> {
     let facts: Vec<_> = world
         .plot

@@ -38,6 +38,22 @@ fn file_cast(world: &World) -> impl Iterator<Item = &Arc<Character>> + Clone {
 /// The outline to store for a new version of a world. Characters and facts that only the `earlier` outline has are kept
 /// in it, marked as having left.
 pub fn outline_of(world: &World, earlier: &WorldOutline, now: DateTime<Utc>) -> WorldOutline {
+    WorldOutline {
+        uid: world.uid.or(earlier.uid),
+        title: world.title.clone(),
+        has_talks: has_talks(world),
+        file: world.edition.file.clone().or_else(|| earlier.file.clone()),
+        cast: outline_cast(world, earlier, now),
+        facts: outline_facts(world, earlier),
+    }
+}
+
+/// The world's characters, followed by those that only the `earlier` outline has.
+fn outline_cast(
+    world: &World,
+    earlier: &WorldOutline,
+    now: DateTime<Utc>,
+) -> Vec<OutlinedCharacter> {
     let earlier_by_slug: HashMap<_, _> = earlier.cast.iter().map(|who| (&who.slug, who)).collect();
     let mut slugs_by_name: HashMap<_, Vec<_>> = HashMap::new();
     for who in &earlier.cast {
@@ -71,7 +87,11 @@ pub fn outline_of(world: &World, earlier: &WorldOutline, now: DateTime<Utc>) -> 
         has_left: true,
         ..who.clone()
     }));
+    cast
+}
 
+/// The world's facts, followed by those that only the `earlier` outline has.
+fn outline_facts(world: &World, earlier: &WorldOutline) -> Vec<OutlinedFact> {
     let book = &world.plot.facts;
     let mut facts: Vec<_> = book.all().map(|fact| outlined_fact(fact)).collect();
     let former = earlier
@@ -82,15 +102,7 @@ pub fn outline_of(world: &World, earlier: &WorldOutline, now: DateTime<Utc>) -> 
         has_left: true,
         ..fact.clone()
     }));
-
-    WorldOutline {
-        uid: world.uid.or(earlier.uid),
-        title: world.title.clone(),
-        has_talks: has_talks(world),
-        file: world.edition.file.clone().or_else(|| earlier.file.clone()),
-        cast,
-        facts,
-    }
+    facts
 }
 
 /// Reconstructs the outline of a world that no server has recorded. It has the file's cast, and as former characters

@@ -67,6 +67,7 @@ impl TopicEntry {
     }
 }
 
+/// The items of a JSON Feed. An item's first tag is its category.
 fn entries_of_json(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
     #[derive(serde::Deserialize)]
     struct JsonFeed {
@@ -158,11 +159,13 @@ impl OpenEntry {
     }
 }
 
+/// The first [`TOPICS_MAX`] entries of an RSS or Atom feed.
 fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
     let mut reader = NsReader::from_str(text);
     reader.config_mut().allow_dangling_amp = true;
 
     let mut entries = Vec::new();
+    // The entry whose elements are being read, if any.
     let mut open = None::<OpenEntry>;
     let mut is_feed = false;
 

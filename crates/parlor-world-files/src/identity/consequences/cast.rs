@@ -22,13 +22,15 @@ struct ComparedMember<'a> {
 }
 
 impl ComparedVersions<'_> {
+    /// Compares the cast with the previous version's, and says what happens to the data of those who leave, arrive, are
+    /// rewritten or are renamed.
     pub(super) async fn consequences_for_cast(
         &self,
         store: &dyn WorldFileStore,
     ) -> PortResult<Vec<EditConsequence>> {
         let name = &self.world.name;
         let slugs: HashSet<_> = self.identities.cast.iter().collect();
-        let current: HashMap<_, _> = self
+        let previous: HashMap<_, _> = self
             .before
             .cast
             .iter()
@@ -39,66 +41,44 @@ impl ComparedVersions<'_> {
             .zip(&self.identities.cast)
             .enumerate()
             .map(|(index, (who, slug))| ComparedMember { index, slug, who })
-            .partition(|member| current.contains_key(member.slug));
+            .partition(|member| previous.contains_key(member.slug));
         let leaving: Vec<_> = self
             .before
             .cast
             .iter()
             .filter(|old| !slugs.contains(&old.slug))
-            .filter(|old| self.is_reported(old.has_left))
+            .filter(|old| !old.has_left || self.reports_earlier_losses())
             .collect();
 
+        // These keep their slug, but have changed so much that they may be somebody else.
         let rewritten: Vec<_> = staying
             .iter()
-            .filter(|member| self.may_be_another(member.who, current[member.slug]))
+            .filter(|member| self.may_be_another(member.who, previous[member.slug]))
             .collect();
 
         let mut consequences = Vec::new();
         if !arriving.is_empty() || !leaving.is_empty() || !rewritten.is_empty() {
             let stakes = store.character_stakes(name).await?;
-            consequences.extend(leaving.iter().filter_map(|old| {
-                let stakes = *stakes.get(&old.slug)?;
-                Some(departure(
-                    old,
-                    &self.unambiguous_name(old),
-                    stakes,
-                    &arriving,
-                ))
-            }));
-            consequences.extend(
-                rewritten
-                    .iter()
-                    .filter_map(|member| self.inheritance(**member, &stakes)),
-            );
-            consequences.extend(
-                arriving
-                    .iter()
-                    .filter_map(|new| self.arrival(*new, &leaving, &stakes)),
-            );
+            consequences = self.consequences_for_data(&leaving, &rewritten, &arriving, &stakes);
         }
 
         // This finds characters whose names have been swapped.
         consequences.extend(staying.iter().filter_map(|member| {
-            let other = former_owner_of_description(member.who, current[member.slug], self.before)?;
-            Some(without_choice(format!(
-                "{} keeps the talks and memories of the slug \"{}\", but has the description that belonged to \"{}\". If \
-                 that is not what you mean, swap the two slugs in the text",
-                member.who.name, member.slug, other.slug
-            )))
+            let other =
+                former_owner_of_description(member.who, previous[member.slug], self.before)?;
+            Some(swapped_description(member, other))
         }));
 
         let renamed: Vec<_> = staying
             .into_iter()
-            .filter(|member| current[member.slug].name != member.who.name)
+            .filter(|member| previous[member.slug].name != member.who.name)
             .collect();
         if !renamed.is_empty() && has_conversations(store, name).await? {
-            consequences.extend(renamed.iter().map(|member| {
-                without_choice(format!(
-                    "{} keeps all talks with people, but no longer recalls the conversations that they had with other \
-                     characters as {}",
-                    member.who.name, current[member.slug].name
-                ))
-            }));
+            consequences.extend(
+                renamed
+                    .iter()
+                    .map(|member| lost_recall(member, &previous[member.slug].name)),
+            );
         }
 
         let newly_named: Vec<_> = arriving.into_iter().chain(renamed).collect();
@@ -106,6 +86,34 @@ impl ComparedVersions<'_> {
             consequences.extend(self.consequences_for_namesakes(store, &newly_named).await?);
         }
         Ok(consequences)
+    }
+
+    /// Says who loses or gets the talks and memories in `stakes`, which are stored by slug.
+    fn consequences_for_data(
+        &self,
+        leaving: &[&OutlinedCharacter],
+        rewritten: &[&ComparedMember<'_>],
+        arriving: &[ComparedMember<'_>],
+        stakes: &BTreeMap<Slug, CharacterStakes>,
+    ) -> Vec<EditConsequence> {
+        let mut consequences = Vec::new();
+        for old in leaving {
+            if let Some(own_stakes) = stakes.get(&old.slug) {
+                consequences.push(departure(
+                    old,
+                    &self.unambiguous_name(old),
+                    *own_stakes,
+                    arriving,
+                ));
+            }
+        }
+        for member in rewritten {
+            consequences.extend(self.inheritance(**member, stakes));
+        }
+        for new in arriving {
+            consequences.extend(self.arrival(*new, leaving, stakes));
+        }
+        consequences
     }
 
     /// Names the characters of the catalogue that get a number, because one of these `members` now has their name.
@@ -261,6 +269,24 @@ fn departure(
         message,
         choice: successor.map(|new| same_character(*new, name, &old.slug)),
     }
+}
+
+/// Warns that `member` keeps their own slug, but now has the description of `other`.
+fn swapped_description(member: &ComparedMember<'_>, other: &OutlinedCharacter) -> EditConsequence {
+    without_choice(format!(
+        "{} keeps the talks and memories of the slug \"{}\", but has the description that belonged to \"{}\". If \
+         that is not what you mean, swap the two slugs in the text",
+        member.who.name, member.slug, other.slug
+    ))
+}
+
+/// Warns that a renamed character no longer recalls the conversations that they had under `previous_name`.
+fn lost_recall(member: &ComparedMember<'_>, previous_name: &str) -> EditConsequence {
+    without_choice(format!(
+        "{} keeps all talks with people, but no longer recalls the conversations that they had with other \
+         characters as {}",
+        member.who.name, previous_name
+    ))
 }
 
 /// The choice that gives a new character the `slug`, and so the data, of an earlier one.
