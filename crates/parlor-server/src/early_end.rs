@@ -142,12 +142,13 @@ impl Model for CountedModel {
         request: &ModelRequest,
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
+        // Retries count against the play's limit of calls too, so the call gets only as many attempts as are left.
         let model_attempts_max = self.model.attempts_max();
-        let wanted = request
+        let wanted_attempts = request
             .attempts_max
             .unwrap_or(model_attempts_max)
             .min(model_attempts_max);
-        let allowed = match self.end.reserve_call(wanted) {
+        let allowed = match self.end.reserve_call(wanted_attempts) {
             Some(allowed) if !self.end.ended.is_cancelled() => allowed,
             _ => {
                 let max = self.end.calls_max.unwrap_or_default();

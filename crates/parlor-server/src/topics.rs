@@ -90,6 +90,7 @@ fn parse_topic(topic: &Value) -> Option<Topic> {
 }
 
 impl ModelSource {
+    /// The request that asks the model for topics, with the schema of its answer.
     fn question(&self) -> DecisionRequest {
         let categories_hint = match self.categories.as_slice() {
             [] => String::new(),
@@ -132,22 +133,12 @@ impl TopicSource for NamedSource {
 }
 
 impl NamedSource {
+    /// Reads the topics from the source's URL or file. Fails if there are none.
     async fn topics(&self) -> anyhow::Result<Vec<Topic>> {
         let bytes = if is_url(&self.source) {
             download(&self.source).await?
         } else {
-            // A file that is not on disk may be one of those that come with the program.
-            let bytes = match tokio::fs::read(&self.source).await {
-                Err(error) if error.kind() == ErrorKind::NotFound => bundled::text(&self.source)
-                    .map(|text| text.as_bytes().to_vec())
-                    .ok_or(error),
-                read => read,
-            };
-            let bytes = bytes.with_context(|| format!("'{}' can't be read", self.source))?;
-            if bytes.len() > BYTES_MAX {
-                bail!("'{}' is larger than 4 MiB", self.source);
-            }
-            bytes
+            self.read_file().await?
         };
 
         let topics = topics_of(&bytes, self.category.as_deref())?;
@@ -158,8 +149,24 @@ impl NamedSource {
         }
         Ok(topics)
     }
+
+    /// Reads the source as a file. One that is not on disk may be among those that come with the program.
+    async fn read_file(&self) -> anyhow::Result<Vec<u8>> {
+        let bytes = match tokio::fs::read(&self.source).await {
+            Err(error) if error.kind() == ErrorKind::NotFound => bundled::text(&self.source)
+                .map(|text| text.as_bytes().to_vec())
+                .ok_or(error),
+            read => read,
+        };
+        let bytes = bytes.with_context(|| format!("'{}' can't be read", self.source))?;
+        if bytes.len() > BYTES_MAX {
+            bail!("'{}' is larger than 4 MiB", self.source);
+        }
+        Ok(bytes)
+    }
 }
 
+/// Fetches a feed, and gives up as soon as it is larger than [`BYTES_MAX`].
 async fn download(url: &str) -> anyhow::Result<Vec<u8>> {
     let client = reqwest::Client::builder()
         .user_agent(parlor_model::process::http::USER_AGENT)

@@ -56,7 +56,8 @@ pub fn append(
 
     // The model's file is added separately below, without its key.
     for entry in data_entries().filter(|entry| *entry != MODEL_FILE) {
-        zip.add_tree(&data_dir.join(entry), &format!("{DATA}/{entry}"), 0)?;
+        let depth = 0;
+        zip.add_tree(&data_dir.join(entry), &format!("{DATA}/{entry}"), depth)?;
     }
     match ConnectedModel::load(data_dir) {
         Ok(None) => {}
@@ -69,21 +70,8 @@ pub fn append(
 
     for (name, outline) in outlines {
         let file = started_file(name, outline).filter(|file| is_file_of(file, name, Some(outline)));
-        let Some(file) = file else { continue };
-        match packing::bundle_of(&WorldLocation::File(file.to_owned())) {
-            Ok((_, mut bundle)) => {
-                bundle
-                    .files
-                    .insert(format!("{name}.toml"), bundle.text.into_bytes());
-                for (path, bytes) in bundle.files {
-                    zip.add(&format!("{STARTED}/{name}/{path}"), bytes.as_slice())?;
-                }
-                packed.worlds.push(name.clone());
-            }
-            Err(error) => packed.notes.push(format!(
-                "'{}' is not in the backup, so save it separately: {error:#}",
-                file.display()
-            )),
+        if let Some(file) = file {
+            zip.add_started_world(name, file, &mut packed)?;
         }
     }
 
@@ -145,6 +133,32 @@ impl BackupZip {
             if !is_partial && ![UNFINISHED, IMPORTING].contains(&child) {
                 self.add_tree(&path, &format!("{name}/{child}"), depth + 1)?;
             }
+        }
+        Ok(())
+    }
+
+    /// Adds a world file that the server was started with, and the files that it names. `packed` gets the world's name,
+    /// or a note for the operator if the world can't be read.
+    fn add_started_world(
+        &mut self,
+        name: &Slug,
+        file: &Path,
+        packed: &mut PackedFiles,
+    ) -> anyhow::Result<()> {
+        match packing::bundle_of(&WorldLocation::File(file.to_owned())) {
+            Ok((_, mut bundle)) => {
+                bundle
+                    .files
+                    .insert(format!("{name}.toml"), bundle.text.into_bytes());
+                for (path, bytes) in bundle.files {
+                    self.add(&format!("{STARTED}/{name}/{path}"), bytes.as_slice())?;
+                }
+                packed.worlds.push(name.clone());
+            }
+            Err(error) => packed.notes.push(format!(
+                "'{}' is not in the backup, so save it separately: {error:#}",
+                file.display()
+            )),
         }
         Ok(())
     }

@@ -77,6 +77,7 @@ impl StagedFiles {
         let present = ConnectedModel::load(&self.data_dir).ok().flatten();
         let mut notes = Vec::new();
 
+        // Decide what becomes of the model that is connected now, and above all of its key, which no backup contains.
         match (present, &mut restored) {
             (Some(present), Some(restored)) if existing == ExistingFiles::Keep => {
                 if present.model != restored.model {
@@ -94,13 +95,7 @@ impl StagedFiles {
                 restored.key = present.key;
             }
             (Some(present), _) if present.key.is_some() => {
-                let aside = self.data_dir.join(REPLACED_MODEL);
-                rename(&path, &aside).with_context(|| unwritable(&aside))?;
-                notes.push(format!(
-                    "the model {} is no longer connected. Its key is in {}: delete that file when you no longer need it",
-                    present.model,
-                    aside.display()
-                ));
+                notes.push(self.set_model_aside(&present)?);
             }
             _ => {}
         }
@@ -119,6 +114,19 @@ impl StagedFiles {
             ));
         }
         Ok(notes)
+    }
+
+    /// Moves the file of the `present` model out of the way, so that its key is not lost. Returns a note that says where
+    /// the key is now.
+    fn set_model_aside(&self, present: &ConnectedModel) -> anyhow::Result<String> {
+        let aside = self.data_dir.join(REPLACED_MODEL);
+        rename(&ConnectedModel::path(&self.data_dir), &aside)
+            .with_context(|| unwritable(&aside))?;
+        Ok(format!(
+            "the model {} is no longer connected. Its key is in {}: delete that file when you no longer need it",
+            present.model,
+            aside.display()
+        ))
     }
 
     /// Unpacks the world files that the server was started with, unless they are here as they were. `files` holds those
@@ -154,18 +162,8 @@ impl StagedFiles {
             let dir = self.free_dir_for(name)?;
             rename(&staged_copy, &dir).with_context(|| unwritable(&dir))?;
             let file = dir.join(&file_name);
-            notes.push(match &current_file {
-                Some(current_file) => format!(
-                    "'{}' has changed since the backup, and stays as it is. The backup's version is {}",
-                    current_file.display(),
-                    file.display()
-                ),
-                None => format!(
-                    "the server was started with '{}', and the backup's copy of it is now {}",
-                    original.display(),
-                    file.display()
-                ),
-            });
+            notes.push(unpacked_copy_note(original, current_file.as_deref(), &file));
+            // The server goes on with the current file if there is one, and else with the backup's copy.
             files.insert(name.clone(), current_file.unwrap_or(file));
         }
         Ok(notes)
@@ -192,6 +190,23 @@ impl StagedFiles {
             dir = parent.join(format!("{name}.{number}"));
         }
         Ok(dir)
+    }
+}
+
+/// Tells the operator that the backup's copy of the world file `original` was unpacked to `file`. `current_file` is the
+/// world's file on this machine, if it has one.
+fn unpacked_copy_note(original: &Path, current_file: Option<&Path>, file: &Path) -> String {
+    match current_file {
+        Some(current_file) => format!(
+            "'{}' has changed since the backup, and stays as it is. The backup's version is {}",
+            current_file.display(),
+            file.display()
+        ),
+        None => format!(
+            "the server was started with '{}', and the backup's copy of it is now {}",
+            original.display(),
+            file.display()
+        ),
     }
 }
 
@@ -228,7 +243,8 @@ fn add_missing(
 
     if merge == DirectoryMerge::ByEntry && from.is_dir() && to.is_dir() {
         for name in names_in(from) {
-            // A hidden directory is another list. Any other is a world's.
+            // A directory whose name begins with a dot is merged too. Any other holds one world's files, which must not be
+            // mixed with those of another version.
             let entry_merge = if name.as_encoded_bytes().starts_with(b".") {
                 DirectoryMerge::ByEntry
             } else {

@@ -109,20 +109,34 @@ pub(super) fn unpack(backup: &Path, dir: &Path) -> anyhow::Result<()> {
         );
 
         let path = dir.join(&name);
-        let mut file = parlor_os::files::check_name(&path)
-            .and_then(|()| path.parent().map_or(Ok(()), private::create_dir))
-            .and_then(|()| private::create(&path))
-            .with_context(|| unwritable(&path))?;
-        io::copy(&mut entry, &mut file)
-            .and_then(|_| {
-                times
-                    .get(&name)
-                    .map_or(Ok(()), |time| file.set_modified((*time).into()))
-            })
-            .and_then(|()| file.sync_all())
+        let mut file = create_private_file(&path).with_context(|| unwritable(&path))?;
+        let modified_at = times.get(&name).map(|time| (*time).into());
+        fill_file(&mut file, &mut entry, modified_at)
             .with_context(|| format!("'{name}' can't be unpacked from '{}'", backup.display()))?;
     }
     Ok(())
+}
+
+/// Creates a file that only this user can read, and any missing directories above it.
+fn create_private_file(path: &Path) -> io::Result<File> {
+    parlor_os::files::check_name(path)?;
+    if let Some(parent) = path.parent() {
+        private::create_dir(parent)?;
+    }
+    private::create(path)
+}
+
+/// Writes `contents` to a file, restores its modification time if that is known, and syncs it to disk.
+fn fill_file(
+    file: &mut File,
+    contents: &mut impl io::Read,
+    modified_at: Option<std::time::SystemTime>,
+) -> io::Result<()> {
+    io::copy(contents, file)?;
+    if let Some(time) = modified_at {
+        file.set_modified(time)?;
+    }
+    file.sync_all()
 }
 
 /// Whether an entry of the zip has a known location, and a path that can't lead out of it.

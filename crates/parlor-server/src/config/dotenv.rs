@@ -38,17 +38,9 @@ fn parse(text: &str) -> anyhow::Result<Vec<(String, String)>> {
 /// escaped already.
 fn with_quoted_path(line: &str) -> Option<String> {
     let (name, value) = line.split_once('=')?;
-    let value = value.trim();
-    let path = match value.strip_prefix(['"', '\'']) {
-        Some(quoted) => {
-            let quote = value.chars().next()?;
-            let (inside_quotes, _) = quoted.split_once(quote)?;
-            inside_quotes
-        }
-        // An unquoted value ends at a comment.
-        None => value.split(" #").next()?.trim_end(),
-    };
+    let path = bare_value(value.trim())?;
 
+    // An anchored path begins with `C:\`, `.\` or `..\`.
     let (before_backslash, after_backslash) =
         path.trim_start_matches("sqlite:").split_once('\\')?;
     let is_drive =
@@ -56,6 +48,7 @@ fn with_quoted_path(line: &str) -> Option<String> {
     let is_anchored =
         (is_drive || matches!(before_backslash, "." | "..")) && !after_backslash.starts_with('\\');
 
+    // A relative path such as `data\new` looks like any text with an escape, so only paths are expected to hold one.
     let is_path_variable = ["_DIR", "_FILE"]
         .iter()
         .any(|end| name.trim_end().ends_with(end));
@@ -70,6 +63,19 @@ fn with_quoted_path(line: &str) -> Option<String> {
         "{name}=\"{}\"",
         path.replace('\\', r"\\").replace('$', r"\$")
     ))
+}
+
+/// A variable's value without its quotes or a trailing comment. `None` if the closing quote is missing.
+fn bare_value(value: &str) -> Option<&str> {
+    match value.strip_prefix(['"', '\'']) {
+        Some(quoted) => {
+            let quote = value.chars().next()?;
+            let (inside_quotes, _) = quoted.split_once(quote)?;
+            Some(inside_quotes)
+        }
+        // An unquoted value ends at a comment.
+        None => Some(value.split(" #").next()?.trim_end()),
+    }
 }
 
 /// Warns of text that the file loses. There, `$name` stands for a variable, so a password with a `$` is cut unless it

@@ -97,7 +97,8 @@ fn pointer(path: &[String]) -> String {
     format!("/{}", segments.join("/"))
 }
 
-/// What is wrong with one entry: its key, its type, or its value.
+/// What is wrong with the entry at `path`: its key, its type, or its value. Returns a message and perhaps a remedy, or
+/// `None` if the entry is right.
 fn find_mistake(
     file: &LocatedFile<'_>,
     schema: &Value,

@@ -20,6 +20,7 @@ impl Config {
         let lookup = |name: &str| self.env.get(name).map(|entry| entry.value.clone());
         let mut keys = ProviderKeys::from_lookup(lookup)?;
 
+        // The setting `llm_keys` pairs an address with the variable that holds its key.
         for entry in &self.settings.llm_keys {
             let (variable, endpoint) = parse_entry(entry)?;
             let (key, origin) = ProviderKey::from_lookup(variable, lookup)?.with_context(|| {
@@ -32,17 +33,10 @@ impl Config {
         }
 
         if let Some(connected) = self.connected.clone() {
-            let model = connected.model;
-            if let Some(workspace) = connected.workspace {
-                keys = keys.with_workspace(model.clone(), workspace);
-            }
-            let uses_provider_key =
-                model.is_at_default_address() && keys.get(model.provider()).is_some();
-            if !uses_provider_key {
-                keys = keys.with_endpoint(model, connected.key, connected_model::ORIGIN);
-            }
+            keys = with_connected_key(keys, connected);
         }
 
+        // The key in a provider's own variable is kept from all addresses but those that it is meant for.
         for provider in Provider::ALL {
             let owners = self.owners_of_key(provider, &keys);
             keys.restrict(provider, &owners);
@@ -50,7 +44,8 @@ impl Config {
         Ok(keys)
     }
 
-    /// The addresses that get the key in the provider's own variable.
+    /// The addresses that get the key in the provider's own variable, each represented by a model there. Only an address
+    /// that has no key of its own in `keys` can be among them.
     fn owners_of_key(&self, provider: Provider, keys: &ProviderKeys) -> Vec<NamedModel> {
         let settings = &self.settings;
         let needs_key =
@@ -63,11 +58,12 @@ impl Config {
                 .filter(needs_key)
         };
 
-        let at_provider = any_model_at(provider, None);
+        let at_default_address = any_model_at(provider, None);
         let embeddings = settings.embeddings.as_deref().and_then(model_without_key);
 
+        // If the main model is one of this provider's, a single address gets the key.
         let main_model = match settings.llm.as_str() {
-            AUTO if provider == Provider::Gemini => at_provider.clone(),
+            AUTO if provider == Provider::Gemini => at_default_address.clone(),
             AUTO => None,
             text => model_without_key(text),
         };
@@ -80,6 +76,7 @@ impl Config {
             return vec![hosted_embeddings.unwrap_or(main_model)];
         }
 
+        // Otherwise the provider's default address gets it, and so does one other address that the settings name.
         let mut others: Vec<_> = settings
             .llm_endpoints
             .iter()
@@ -92,8 +89,27 @@ impl Config {
         if others.iter().any(|model| model.base() != others[0].base()) {
             others.clear();
         }
-        others.extend(at_provider);
+        others.extend(at_default_address);
         others
+    }
+}
+
+/// Adds the key and the workspace of the model that was connected on the page. At the provider's default address, a key
+/// in the provider's own variable wins.
+fn with_connected_key(
+    mut keys: ProviderKeys,
+    connected: connected_model::ConnectedModel,
+) -> ProviderKeys {
+    let model = connected.model;
+    if let Some(workspace) = connected.workspace {
+        keys = keys.with_workspace(model.clone(), workspace);
+    }
+
+    let uses_provider_key = model.is_at_default_address() && keys.get(model.provider()).is_some();
+    if uses_provider_key {
+        keys
+    } else {
+        keys.with_endpoint(model, connected.key, connected_model::ORIGIN)
     }
 }
 

@@ -368,52 +368,15 @@ impl Config {
     /// layer.
     pub fn load(args: &SettingsArgs) -> anyhow::Result<Self> {
         let env = environment()?;
-        let given_file = args.config.as_deref().map(paths::in_home).transpose()?;
-        let file = match given_file {
-            Some(file) if !file.is_file() => {
-                anyhow::bail!("there is no settings file '{}'", file.display())
-            }
-            Some(file) => file,
-            None => PathBuf::from("parlor.toml"),
-        };
+        let file = find_settings_file(args)?;
+        let known = KnownSettings::new()?;
 
         let mut figment = Figment::from(Serialized::defaults(Settings::defaults(&env)));
-        let file = file
-            .is_file()
-            .then(|| SettingsFile::read(file))
-            .transpose()?;
         if let Some(file) = &file {
             figment = figment.merge(file);
         }
-
-        let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
-        let known = KnownSettings::new()?;
-        let (setting_variables, unknown_variables): (Vec<_>, Vec<_>) = env
-            .keys()
-            .filter_map(|name| Some((name.as_str(), setting_of(name)?)))
-            .partition(|(_, key)| known.has(key));
-        let warnings = unknown_variables
-            .iter()
-            .map(|(name, _)| known.warning(name, env[*name].origin))
-            .collect();
-        // Parlor's own variables are merged last, so that they override those of other programs.
-        for (variable, key) in aliases.into_iter().chain(setting_variables) {
-            if let Some(EnvironmentValue { value, origin }) = env.get(variable) {
-                let name = format!("{variable} in {origin}");
-                figment = figment.merge(Layer::one(&name, &key, value));
-            }
-        }
-
-        let mut figment = figment.merge(flags(args)?);
-        // Variables such as `DB_HOST` only apply to a setting that nothing else has set.
-        for server in SERVERS {
-            if let Some(address) = server.address(&env)
-                && figment.find_metadata(server.key).is_none_or(is_default)
-            {
-                let name = format!("{} in {}", server.host, env[server.host].origin);
-                figment = figment.merge(Layer::one(&name, server.key, &address));
-            }
-        }
+        let (figment, warnings) = merge_variables(figment, &env, &known);
+        let figment = merge_server_variables(figment.merge(flags(args)?), &env);
 
         // Prefer the problems that the file's own check finds: unlike figment's error, they name lines and remedies.
         Self::from_layers(figment, env, warnings).map_err(|error| {
@@ -442,6 +405,7 @@ impl Config {
         Self::from_layers(figment, env, Vec::new())
     }
 
+    /// Extracts the settings from the merged layers, checks and normalizes them, and adds what was chosen on the page.
     fn from_layers(
         figment: Figment,
         mut env: Environment,
@@ -454,18 +418,7 @@ impl Config {
         paths::expand_home_in_variables(&mut env);
         settings.apply_public_url()?;
         settings.store = without_driver(&settings.store);
-
-        for (key, variable) in PASSWORDS {
-            let address = match key {
-                "bus" => &mut settings.bus,
-                "cache" => &mut settings.cache,
-                _ => &mut settings.store,
-            };
-            if let Some(password) = password(&env, variable)? {
-                *address = with_password(address, &password)
-                    .with_context(|| format!("{variable} is set, but '{key}' names no user"))?;
-            }
-        }
+        settings.insert_passwords(&env)?;
 
         let config = Self {
             settings,
@@ -478,6 +431,7 @@ impl Config {
             preselected: Preselected::default(),
         };
         let config = config.with_stored_limits()?;
+        // The model that was connected on the page only counts if no other source names one.
         if config.is_set("llm") {
             return Ok(config);
         }
@@ -542,26 +496,31 @@ impl Config {
             let index = values.partition_point(|(other, _)| *other < key);
             values.insert(index, (key, self.settings.chain().to_string()));
         }
+
         let mut rows: Vec<_> = values
             .into_iter()
-            .map(|(key, value)| {
-                if key == "llm" && self.connected.is_some() {
-                    let file = ConnectedModel::path(&self.settings.data_dir);
-                    let origin = format!("{} ({})", connected_model::ORIGIN, file.display());
-                    return (key, self.settings.llm.clone(), origin);
-                }
-                let origin = match self.figment.find_metadata(&key) {
-                    Some(metadata) if !is_default(metadata) => layer_name(metadata),
-                    _ => "default".to_owned(),
-                };
-                (key, redact(&value), origin)
-            })
+            .map(|(key, value)| self.row_with_origin(key, &value))
             .collect();
+        // The limits from the page are in no layer either. The rows stay sorted by key.
         for (key, value, origin) in self.page_limit_origins()? {
             let index = rows.partition_point(|(other, ..)| *other < key);
             rows.insert(index, (key, value, origin));
         }
         Ok(rows)
+    }
+
+    /// One row of [`Self::origins`]: the key, the value without secrets, and the source that has set it.
+    fn row_with_origin(&self, key: String, value: &str) -> (String, String, String) {
+        if key == "llm" && self.connected.is_some() {
+            let file = ConnectedModel::path(&self.settings.data_dir);
+            let origin = format!("{} ({})", connected_model::ORIGIN, file.display());
+            return (key, self.settings.llm.clone(), origin);
+        }
+        let origin = match self.figment.find_metadata(&key) {
+            Some(metadata) if !is_default(metadata) => layer_name(metadata),
+            _ => "default".to_owned(),
+        };
+        (key, redact(value), origin)
     }
 
     /// Every setting that has a value, by its dotted key.
@@ -602,6 +561,59 @@ impl Config {
     }
 }
 
+/// Reads the settings file that `--config` names, which must exist, or else `parlor.toml` if there is one.
+fn find_settings_file(args: &SettingsArgs) -> anyhow::Result<Option<SettingsFile>> {
+    let given_file = args.config.as_deref().map(paths::in_home).transpose()?;
+    let file = match given_file {
+        Some(file) if !file.is_file() => {
+            anyhow::bail!("there is no settings file '{}'", file.display())
+        }
+        Some(file) => file,
+        None => PathBuf::from("parlor.toml"),
+    };
+    file.is_file().then(|| SettingsFile::read(file)).transpose()
+}
+
+/// Adds a layer for each variable that stands for a setting. Also returns a warning for each variable that looks like one
+/// of Parlor's but names no setting.
+fn merge_variables(
+    mut figment: Figment,
+    env: &Environment,
+    known: &KnownSettings,
+) -> (Figment, Vec<String>) {
+    let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
+    let (setting_variables, unknown_variables): (Vec<_>, Vec<_>) = env
+        .keys()
+        .filter_map(|name| Some((name.as_str(), setting_of(name)?)))
+        .partition(|(_, key)| known.has(key));
+    let warnings = unknown_variables
+        .iter()
+        .map(|(name, _)| known.warning(name, env[*name].origin))
+        .collect();
+
+    // Parlor's own variables are merged last, so that they override those of other programs.
+    for (variable, key) in aliases.into_iter().chain(setting_variables) {
+        if let Some(EnvironmentValue { value, origin }) = env.get(variable) {
+            let name = format!("{variable} in {origin}");
+            figment = figment.merge(Layer::one(&name, &key, value));
+        }
+    }
+    (figment, warnings)
+}
+
+/// Adds the addresses that variables such as `DB_HOST` describe. Each only applies to a setting that nothing else has set.
+fn merge_server_variables(mut figment: Figment, env: &Environment) -> Figment {
+    for server in SERVERS {
+        if let Some(address) = server.address(env)
+            && figment.find_metadata(server.key).is_none_or(is_default)
+        {
+            let name = format!("{} in {}", server.host, env[server.host].origin);
+            figment = figment.merge(Layer::one(&name, server.key, &address));
+        }
+    }
+    figment
+}
+
 impl Settings {
     /// How many lines a chain may have. A broker carries every line unless `tuning.chain` says otherwise, because
     /// other programs may listen there; nobody else can listen to the embedded bus.
@@ -627,6 +639,23 @@ impl Settings {
         self.bus != "embedded"
     }
 
+    /// Puts the passwords that have variables of their own into the addresses of the bus, the cache and the store.
+    fn insert_passwords(&mut self, env: &Environment) -> anyhow::Result<()> {
+        for (key, variable) in PASSWORDS {
+            let address = match key {
+                "bus" => &mut self.bus,
+                "cache" => &mut self.cache,
+                _ => &mut self.store,
+            };
+            if let Some(password) = password(env, variable)? {
+                *address = with_password(address, &password)
+                    .with_context(|| format!("{variable} is set, but '{key}' names no user"))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The weakest layer: what each setting is if nothing sets it. Only the data directory depends on `env`.
     fn defaults(env: &Environment) -> Self {
         let data_dir =
             parlor_os::process::data_dir(|name| env.get(name).map(|entry| entry.value.as_str()))
@@ -799,7 +828,20 @@ impl Layer {
     /// A layer with one value, given as text. It is parsed as the key's type (number, boolean, list) if possible,
     /// and otherwise kept as text.
     fn one(name: &str, key: &str, value: &str) -> Self {
-        let parsed = match key {
+        let parsed = Self::parse_as_type_of(key, value).unwrap_or_else(|| Value::from(value));
+        // A dotted key becomes nested tables, built from the innermost one outwards.
+        let nested = key.rsplit('.').fold(parsed, |inner, key| {
+            Value::from(Dict::from([(key.to_owned(), inner)]))
+        });
+        Self {
+            name: name.to_owned(),
+            values: nested.into_dict().unwrap_or_default(),
+        }
+    }
+
+    /// Parses `value` as the type of the setting `key`. `None` if that setting is a text, or if the value doesn't parse.
+    fn parse_as_type_of(key: &str, value: &str) -> Option<Value> {
+        match key {
             "seed"
             | "log_bytes_max"
             | "store_capacity_bytes"
@@ -861,15 +903,6 @@ impl Layer {
                 Some(Value::from(items))
             }
             _ => None,
-        };
-        let parsed = parsed.unwrap_or_else(|| Value::from(value));
-        // A dotted key becomes nested tables, built from the innermost one outwards.
-        let nested = key.rsplit('.').fold(parsed, |inner, key| {
-            Value::from(Dict::from([(key.to_owned(), inner)]))
-        });
-        Self {
-            name: name.to_owned(),
-            values: nested.into_dict().unwrap_or_default(),
         }
     }
 }
@@ -894,35 +927,36 @@ fn layer_name(metadata: &Metadata) -> String {
 
 /// Words figment's errors, one on each line, with the setting and the layer that each is about.
 fn explain(error: figment::Error) -> anyhow::Error {
-    let messages: Vec<_> = error
-        .into_iter()
-        .map(|e| {
-            let key = e.path.join(".");
-            // A table has several origins if several layers contribute to it.
-            let origins: Vec<_> = e
-                .origins()
-                .iter()
-                .map(|origin| layer_name(&origin.metadata))
-                .collect();
-            let origin = origins.join(", ");
-            let location = if origins.is_empty() && key.is_empty() {
-                String::new()
-            } else if origins.is_empty() {
-                format!("setting '{key}': ")
-            } else if key.is_empty() {
-                format!("{origin}: ")
-            } else {
-                format!("setting '{key}' ({origin}): ")
-            };
-            let remedy = if known::is_parameter(&key) {
-                r#"; in a variable, write JSON such as {"min_p": 0.05}"#
-            } else {
-                ""
-            };
-            format!("{location}{}{remedy}", redact(&e.kind.to_string()))
-        })
-        .collect();
+    let messages: Vec<_> = error.into_iter().map(|error| explain_one(&error)).collect();
     anyhow::anyhow!(messages.join("\n"))
+}
+
+/// Words a single error as "setting 'KEY' (LAYER): MESSAGE", without the parts that are unknown.
+fn explain_one(error: &figment::Error) -> String {
+    let key = error.path.join(".");
+    // A table has several origins if several layers contribute to it.
+    let origins: Vec<_> = error
+        .origins()
+        .iter()
+        .map(|origin| layer_name(&origin.metadata))
+        .collect();
+    let origin = origins.join(", ");
+
+    let location = if origins.is_empty() && key.is_empty() {
+        String::new()
+    } else if origins.is_empty() {
+        format!("setting '{key}': ")
+    } else if key.is_empty() {
+        format!("{origin}: ")
+    } else {
+        format!("setting '{key}' ({origin}): ")
+    };
+    let remedy = if known::is_parameter(&key) {
+        r#"; in a variable, write JSON such as {"min_p": 0.05}"#
+    } else {
+        ""
+    };
+    format!("{location}{}{remedy}", redact(&error.kind.to_string()))
 }
 
 /// Adds a row for each setting in `value` that has a value.

@@ -47,6 +47,7 @@ impl Settings {
             return Ok(());
         }
 
+        // The sampling values are checked against the world file's schema, and the first violation is reported.
         let schema = Sampling::schema();
         let validator = Validator::new(&schema).map_err(|error| anyhow::anyhow!("{error}"))?;
         let values = serde_json::to_value(sampling)?;

@@ -81,6 +81,8 @@ impl ParlorBuilder {
         config.log_warnings();
         let listener = wiring::bind(config.settings.listen).await?;
         let address = listener.local_addr()?;
+
+        // Assemble the server and start its roles. If that fails halfway, the guard stops what has been started.
         let kind = ProcessKind {
             worlds: &self.worlds,
             sweeps: true,
@@ -92,10 +94,12 @@ impl ParlorBuilder {
             lifecycle: Lifecycle::without_signals(),
         };
         let stop_on_drop = server.shutdown().drop_guard();
+        let bot_count = None;
         let roles = server
-            .prepare_all_roles(address, None, Starts::None)
+            .prepare_all_roles(address, bot_count, Starts::None)
             .await?;
         let (talks, characters) = server.start_all_roles(listener, &roles, None).await?;
+
         let library = Arc::new(LibraryParts {
             talks,
             characters,

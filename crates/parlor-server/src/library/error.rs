@@ -82,6 +82,7 @@ impl ParlorError {
         }
     }
 
+    /// Sorts an error of the talk service into the library's few kinds. Most keep their message.
     pub(super) fn from_talk_error(error: impl Into<TalkError>) -> Self {
         let error = error.into();
         let text = error.to_string();

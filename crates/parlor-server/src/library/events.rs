@@ -111,36 +111,11 @@ impl EventBacklog {
 async fn forward(
     subscription: &mut TalkSubscription,
     reader: &SeatView,
-    mut backlog: Option<EventBacklog>,
+    backlog: Option<EventBacklog>,
     sender: &mpsc::Sender<TalkEvent>,
 ) -> Result<(), mpsc::error::SendError<TalkEvent>> {
-    loop {
-        let Ok(missed) = subscription.missed().await else {
-            return sender.send(TalkEvent::FellBehind).await;
-        };
-        let Some(first_missed) = missed.first() else {
-            break;
-        };
-
-        // The backlog is older than the subscription's lines, so it is sent first.
-        while let Some(earlier) = &mut backlog {
-            let Ok(lines) = earlier.next_page(first_missed.line.order).await else {
-                return sender.send(TalkEvent::FellBehind).await;
-            };
-            if lines.is_empty() {
-                backlog = None;
-            }
-            for line in &lines {
-                sender
-                    .send(TalkEvent::Line(reader.convert_line(line)))
-                    .await?;
-            }
-        }
-        for line in &missed {
-            sender
-                .send(TalkEvent::Line(reader.convert_line(line)))
-                .await?;
-        }
+    if send_missed_lines(subscription, reader, backlog, sender).await? == CatchingUp::Failed {
+        return sender.send(TalkEvent::FellBehind).await;
     }
 
     loop {
@@ -159,6 +134,55 @@ async fn forward(
     }
 }
 
+/// Whether all missed lines could be read.
+#[derive(PartialEq, Eq)]
+enum CatchingUp {
+    Done,
+    Failed,
+}
+
+/// Sends the lines of the `backlog`, and then those that the subscription has missed, page by page.
+#[expect(
+    clippy::result_large_err,
+    reason = "it fails once, when the receiver is gone"
+)]
+async fn send_missed_lines(
+    subscription: &mut TalkSubscription,
+    reader: &SeatView,
+    mut backlog: Option<EventBacklog>,
+    sender: &mpsc::Sender<TalkEvent>,
+) -> Result<CatchingUp, mpsc::error::SendError<TalkEvent>> {
+    loop {
+        let Ok(missed) = subscription.missed().await else {
+            return Ok(CatchingUp::Failed);
+        };
+        let Some(first_missed) = missed.first() else {
+            return Ok(CatchingUp::Done);
+        };
+
+        // The backlog is older than the subscription's lines, so it is sent first.
+        while let Some(earlier) = &mut backlog {
+            let Ok(lines) = earlier.next_page(first_missed.line.order).await else {
+                return Ok(CatchingUp::Failed);
+            };
+            if lines.is_empty() {
+                backlog = None;
+            }
+            for line in &lines {
+                sender
+                    .send(TalkEvent::Line(reader.convert_line(line)))
+                    .await?;
+            }
+        }
+        for line in &missed {
+            sender
+                .send(TalkEvent::Line(reader.convert_line(line)))
+                .await?;
+        }
+    }
+}
+
+/// The events that the program sees for one update of a talk. Most kinds of update have none.
 fn events_of(update: &TalkUpdate, reader: &SeatView) -> Vec<TalkEvent> {
     match update {
         TalkUpdate::Lines(lines) => lines
@@ -171,6 +195,7 @@ fn events_of(update: &TalkUpdate, reader: &SeatView) -> Vec<TalkEvent> {
             from: from.to_string(),
         }],
         TalkUpdate::Status { is_over: true, .. } => vec![TalkEvent::NoAnswer],
+        // Only a chat has a partner, so in a room this gives no event.
         TalkUpdate::Status {
             state: AnswerState::Writing,
             ..

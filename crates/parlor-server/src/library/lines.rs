@@ -83,8 +83,10 @@ impl SeatView {
         }
     }
 
+    /// A stored line as the person in this seat sees it. The caller sets `is_withheld`, which needs the store.
     pub(super) fn convert_line(&self, named: &NamedTalkLine) -> ParlorLine {
         let line = &named.line;
+        // A chat stores no name for its person, so their own lines get the one that they have there now.
         let own_name = self
             .name_in_chat
             .as_ref()

@@ -74,8 +74,9 @@ impl DialectRequest {
         self
     }
 
+    /// Copies the parts of a prompt that the embedding program gets to see.
     fn from_prompt(prompt: &Prompt) -> Self {
-        let lines = prompt.memory.iter();
+        let recent_lines = prompt.memory.iter();
         let facts = prompt
             .plot
             .iter()
@@ -102,7 +103,7 @@ impl DialectRequest {
             speaker: prompt.speaker.name.to_string(),
             persona: prompt.speaker.description().into_owned(),
             topic: prompt.topic.clone(),
-            lines: lines
+            lines: recent_lines
                 .map(|line| (line.from.to_string(), line.text.clone()))
                 .collect(),
             world: prompt.setting.world.clone(),

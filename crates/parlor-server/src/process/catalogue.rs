@@ -112,6 +112,7 @@ impl CatalogueState {
             .await
             .with_context(|| format!("the catalogue of '{name}'"))?;
 
+        // A bot can come back by renewing a lease that had expired, so in that case the bots are counted too.
         let bots_changed = directory_version != self.directory_version
             || (self.has_lapsed_bots && !self.has_all_bots(store, now).await?);
         if bots_changed {
@@ -127,19 +128,17 @@ impl CatalogueState {
         Ok((cards_changed || bots_changed).then(|| self.world_with_full_cast()))
     }
 
+    /// Applies the changes up to this `version` of the catalogue to `cards`, and notes whether there were any.
     async fn read_catalogue(&mut self, store: &dyn Store, version: u64) -> PortResult<()> {
-        // In a world for chats, people's other characters are only in `World::owned`, so that saving one leaves the cast alone.
+        // In a world for chats, people's other characters are only in `World::owned`, so that saving one leaves the
+        // cast alone.
         let has_chat = self.world.has_chat();
+        let belongs_to_cast = |listed: &CatalogueListing| {
+            !(has_chat && (listed.is_owner_scoped || listed.is_owner_suspended))
+        };
         let changes = self
             .reader
-            .changes(
-                store,
-                &self.world.name,
-                version,
-                |listed: &CatalogueListing| {
-                    !(has_chat && (listed.is_owner_scoped || listed.is_owner_suspended))
-                },
-            )
+            .changes(store, &self.world.name, version, belongs_to_cast)
             .await?;
 
         for (slug, character) in changes {
@@ -159,6 +158,7 @@ impl CatalogueState {
         Ok(store.bots_count(&self.world.name, at).await? == self.bots.len() as u64)
     }
 
+    /// Replaces `bots` with those that are in the world's directory at `now`.
     async fn read_directory(
         &mut self,
         store: &dyn Store,
@@ -178,26 +178,23 @@ impl CatalogueState {
             after = Some(last.name.clone());
 
             for bot in page {
-                let is_foreign = bot.is_foreign();
-                // The character of an unchanged bot is reused.
-                let entry = match self.bots.get(&bot.name) {
-                    Some(known)
-                        if known.dialect == bot.dialect
-                            && known.character.inbox
-                                == self.world.foreign_inbox(&bot.name, is_foreign) =>
-                    {
-                        known.clone()
-                    }
-                    _ => {
-                        let dialect = bot.dialect.clone();
-                        let name = bot.name.clone();
-                        let character =
-                            Arc::new(self.world.bot_of(name, dialect.as_deref(), is_foreign));
-                        DirectoryBot { dialect, character }
-                    }
-                };
+                let entry = self.directory_bot(&bot.name, bot.dialect.as_deref(), bot.is_foreign());
                 bots.insert(bot.name, entry);
             }
+        }
+    }
+
+    /// The entry for a registered bot. That of an unchanged bot is reused, so that its character is not built again.
+    fn directory_bot(&self, name: &Slug, dialect: Option<&str>, is_foreign: bool) -> DirectoryBot {
+        if let Some(known) = self.bots.get(name)
+            && known.dialect.as_deref() == dialect
+            && known.character.inbox == self.world.foreign_inbox(name, is_foreign)
+        {
+            return known.clone();
+        }
+        DirectoryBot {
+            dialect: dialect.map(str::to_owned),
+            character: Arc::new(self.world.bot_of(name.clone(), dialect, is_foreign)),
         }
     }
 

@@ -77,20 +77,13 @@ impl LiveConnector {
     ) -> Result<ConnectedModel, ConnectError> {
         self.check_can_connect()?;
         let current = self.slot.current();
-        let model = NamedModel::new(
-            &access.provider,
-            model.trim(),
-            non_empty(access.address.as_deref()).map(api_base),
-        )
-        .map_err(|error| match error {
-            SpecError::Url(why) => ConnectError::Invalid(format!("the address {why}")),
-            other => ConnectError::Invalid(other.to_string()),
-        })?;
+        let model = parse_model(access, model)?;
 
         let key = non_empty(access.key.as_deref())
             .map(ProviderKey::new)
             .transpose()
             .map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
+        // At the provider's default address a key from the environment is used, so one that is given here would be ignored.
         if key.is_some()
             && model.is_at_default_address()
             && let Some(variable) = current.keys.origin(model.provider())
@@ -195,22 +188,19 @@ impl LiveConnector {
 
         let worlds = self.runner.worlds().all();
         let mut config = self.config_with(connected);
-        // The chosen embedding model is dropped when the endpoint changes. Otherwise talks that are held with another
-        // provider would be sent to the old one if it is connected again.
-        let has_chosen_embeddings = config
-            .page_embeddings
-            .as_ref()
-            .is_some_and(|spec| !spec.is_none());
-        let ends_recall = has_chosen_embeddings && models::page_embedding_model(&config).is_none();
+        let ends_recall = loses_embedding_model(&config);
         if ends_recall {
             config.page_embeddings = None;
         }
+
+        // Build the new models, and check that every world can run with them.
         let next = self.slot.prepare(config).map_err(invalid)?;
         check_worlds(&worlds, &next).map_err(invalid)?;
         self.slot.switches.forget_all().map_err(not_saved)?;
         let travel_models =
             runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
 
+        // Store the choice, and then put it into effect.
         if ends_recall {
             next.config.save_page_limits().map_err(not_saved)?;
         }
@@ -245,6 +235,25 @@ impl LiveConnector {
         self.registry.rebuild().map_err(invalid)?;
         Ok(())
     }
+}
+
+/// The model of this name at the provider and the address that the operator has entered.
+fn parse_model(access: &ProviderAccess, name: &str) -> Result<NamedModel, ConnectError> {
+    let address = non_empty(access.address.as_deref()).map(api_base);
+    NamedModel::new(&access.provider, name.trim(), address).map_err(|error| match error {
+        SpecError::Url(why) => ConnectError::Invalid(format!("the address {why}")),
+        other => ConnectError::Invalid(other.to_string()),
+    })
+}
+
+/// Whether the embedding model that was chosen on the page doesn't belong to the connected endpoint. It is then dropped.
+/// Otherwise talks that are held with another provider would be sent to the old one if it is connected again.
+fn loses_embedding_model(config: &Config) -> bool {
+    let has_chosen_embeddings = config
+        .page_embeddings
+        .as_ref()
+        .is_some_and(|spec| !spec.is_none());
+    has_chosen_embeddings && models::page_embedding_model(config).is_none()
 }
 
 #[async_trait]

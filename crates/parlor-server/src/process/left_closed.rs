@@ -30,22 +30,11 @@ pub enum WayToOpen {
     Impossible,
 }
 
-/// The closed worlds that another start command has opened, or in which people have talks.
+/// The closed worlds that another start command has opened, or in which people have talks. The list of worlds is also
+/// told which of them can be opened.
 pub async fn find(parts: &ServerParts) -> PortResult<Vec<LeftClosed>> {
     let data_dir = &parts.settings.data_dir;
-    let mut names: BTreeSet<_> = opened_file::read_all(data_dir)
-        .into_values()
-        .flatten()
-        .flat_map(Slug::new)
-        .collect();
-    if let Ok(stakes) = timeout(COUNTING_MAX, parts.store.world_stakes()).await {
-        names.extend(
-            stakes?
-                .into_iter()
-                .filter(|(_, stakes)| stakes.talks > 0)
-                .map(|(name, _)| name),
-        );
-    }
+    let names = worlds_in_use(parts).await?;
 
     let own_worlds = OwnWorlds::in_data_dir(data_dir);
     let worlds = parts.registry.worlds();
@@ -70,4 +59,19 @@ pub async fn find(parts: &ServerParts) -> PortResult<Vec<LeftClosed>> {
         closed.push(LeftClosed { name, way });
     }
     Ok(closed)
+}
+
+/// The worlds that any start command has opened, and those in which people have talks. The latter are left out if the
+/// store takes too long to count them.
+async fn worlds_in_use(parts: &ServerParts) -> PortResult<BTreeSet<Slug>> {
+    let mut names: BTreeSet<_> = opened_file::read_all(&parts.settings.data_dir)
+        .into_values()
+        .flatten()
+        .flat_map(Slug::new)
+        .collect();
+    if let Ok(stakes) = timeout(COUNTING_MAX, parts.store.world_stakes()).await {
+        let with_talks = stakes?.into_iter().filter(|(_, stakes)| stakes.talks > 0);
+        names.extend(with_talks.map(|(name, _)| name));
+    }
+    Ok(names)
 }

@@ -96,6 +96,7 @@ pub(super) fn for_estimate(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Re
     with_options(config, options, clock)
 }
 
+/// Builds the models that the settings name, on clients with these `options`. Fails if one of them is misconfigured.
 fn with_options(
     config: &Config,
     options: ClientOptions,

@@ -5,7 +5,8 @@ use crate::process::catalogue::{CastVersions, CatalogueState};
 use crate::process::placeholders::ClosedFile;
 use crate::process::runtime;
 use crate::process::stored_cards::OwnedCastReader;
-use parlor_model::{Clock, SystemClock};
+use parlor_model::{Clock, Slug, SystemClock};
+use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use parlor_runtime::ProcessRuntime;
 use parlor_talks::Talks;
@@ -38,29 +39,41 @@ pub async fn for_deleting(
     let mut owned = OwnedCastReader::new(&process.data_cache);
     owned.follow(&*store, &versions.catalogues).await?;
 
+    // Load the world of each room that the person has joined, with its whole cast.
     for name in names {
-        let file = match running_worlds.iter().find(|world| world.name == name) {
-            Some(running) => Some(running.clone()),
-            None => ClosedFile::find(settings, &*store, &name)
-                .await?
-                .world()
-                .cloned(),
-        };
-        let file = match file {
+        // A world without a file is not needed for withholding answers, unless it is the home of people's characters.
+        let file = match world_file(settings, &*store, running_worlds, &name).await? {
             Some(file) => file,
             None if owned.homes().any(|home| *home == name) => {
                 Arc::new(ClosedFile::Gone.placeholder(&name)?)
             }
-            // The world is not needed for withholding answers.
             None => continue,
         };
 
-        let grown = CatalogueState::new(file.clone(), &process.data_cache)
+        let with_catalogue = CatalogueState::new(file.clone(), &process.data_cache)
             .follow(&*store, &versions, SystemClock.now())
             .await?;
-        let world = grown.unwrap_or(file).with_owned(&owned.cast);
-        process.add_world(runtime::runtime(world, 0, Duration::ZERO, None)?);
+        let world = with_catalogue.unwrap_or(file).with_owned(&owned.cast);
+        // Nobody speaks in this world, so its seed, pace and models don't matter.
+        let (seed, pace, models) = (0, Duration::ZERO, None);
+        process.add_world(runtime::runtime(world, seed, pace, models)?);
     }
 
     Ok(talks)
+}
+
+/// The world of this name as a server runs it, or else as its file has it. `None` if no file can be read.
+async fn world_file(
+    settings: &Settings,
+    store: &dyn Store,
+    running_worlds: &[Arc<World>],
+    name: &Slug,
+) -> PortResult<Option<Arc<World>>> {
+    if let Some(running) = running_worlds.iter().find(|world| world.name == *name) {
+        return Ok(Some(running.clone()));
+    }
+    Ok(ClosedFile::find(settings, store, name)
+        .await?
+        .world()
+        .cloned())
 }

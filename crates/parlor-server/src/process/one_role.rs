@@ -85,6 +85,7 @@ pub async fn start(
     options: &RoleOptions,
     listener: TcpListener,
 ) -> anyhow::Result<()> {
+    // A role that holds people's connections needs a second listener, on which other processes deliver updates.
     let deliveries = match role {
         RoleName::ChatWs => Some(bind_deliveries(&server.parts.settings).await?),
         RoleName::Gateway if server.parts.settings.rooms_by_mind => {
@@ -124,6 +125,7 @@ fn start_role(
     let mut chat_endpoint = None;
 
     let roles = match role {
+        // These two roles serve an API of their own on the listener, so they return early.
         RoleName::Gateway => {
             let chat = match deliveries {
                 Some(deliveries) => chat_parts_with_deliveries(server, deliveries),

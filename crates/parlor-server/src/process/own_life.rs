@@ -44,14 +44,7 @@ pub(super) fn describe(
         mode => mode,
     };
 
-    let concurrent_speakers = engine
-        .travel()
-        .map(|travel| travel.groups)
-        .or(engine.bots().map(|bots| bots.count))
-        .unwrap_or(1);
-    let calls = (HOUR * concurrent_speakers)
-        .as_millis()
-        .div_ceil(pace.max(QUICK_CALL).as_millis());
+    let calls = calls_per_hour_max(engine, pace);
 
     Some(OwnLife {
         mode,
@@ -61,6 +54,19 @@ pub(super) fn describe(
             .filter(|_| world.trigger.start != TriggerStart::Cron),
         calls_per_day_max: daily_limits(world, slot).calls_max,
     })
+}
+
+/// How many calls a world makes in an hour if all its groups or bots speak without a break, at this `pace`.
+fn calls_per_hour_max(engine: &Engine, pace: Duration) -> u128 {
+    let concurrent_speakers = engine
+        .travel()
+        .map(|travel| travel.groups)
+        .or(engine.bots().map(|bots| bots.count))
+        .unwrap_or(1);
+    let time_per_call = pace.max(QUICK_CALL);
+    (HOUR * concurrent_speakers)
+        .as_millis()
+        .div_ceil(time_per_call.as_millis())
 }
 
 /// The most that a world's own life can spend, by the world's limits and the server's.
@@ -93,12 +99,20 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         ));
     }
 
-    let may_rest = parts.runner.worlds().watchers().may_rest(name);
+    let rate = rate_in_words(parts, world, starts, &own_life);
+    let tokens_max = daily_limits(world, &parts.models).tokens_max;
+    let limit = limit_in_words(own_life.calls_per_day_max, tokens_max);
+    Some(format!("{name}: {rate}; {limit}"))
+}
+
+/// Says how often a world's own life calls its model, and whether it also does while nobody watches.
+fn rate_in_words(parts: &ServerParts, world: &World, starts: Starts, own_life: &OwnLife) -> String {
+    let may_rest = parts.runner.worlds().watchers().may_rest(&world.name);
     let is_endless = world.has_travel()
         || world.has_bots()
         || starts == Starts::Endless
         || world.trigger.start == TriggerStart::Always;
-    let rate = match own_life.calls_per_hour.map(with_thousands_separators) {
+    match own_life.calls_per_hour.map(with_thousands_separators) {
         Some(calls) if is_endless && !may_rest => {
             format!("up to {calls} calls an hour, watched or not")
         }
@@ -107,11 +121,13 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         }
         Some(_) => "a call for each line of a conversation that is started".to_owned(),
         None => "a call for each conversation of its schedule".to_owned(),
-    };
+    }
+}
 
-    let tokens_max = daily_limits(world, &parts.models).tokens_max;
-    let limit = match (
-        own_life.calls_per_day_max.map(with_thousands_separators),
+/// Names a world's daily limit. If it has both, the one on calls is named.
+fn limit_in_words(calls_max: Option<u64>, tokens_max: Option<u64>) -> String {
+    match (
+        calls_max.map(with_thousands_separators),
         tokens_max.map(with_thousands_separators),
     ) {
         (Some(calls), _) => format!("at most {calls} a day, and scripted after that"),
@@ -119,6 +135,5 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         (None, None) => {
             "no daily limit (own_life_calls_per_day_max under [llm] sets one)".to_owned()
         }
-    };
-    Some(format!("{name}: {rate}; {limit}"))
+    }
 }

@@ -31,25 +31,30 @@ impl ClosedFile {
         let own_worlds = OwnWorlds::in_data_dir(&settings.data_dir);
         let name = name.clone();
 
-        let reading = tokio::task::spawn_blocking(move || {
-            let written = path
-                .filter(|path| Path::new(path).is_file())
-                .map(|path| parlor_world_files::load(&path).map_err(|error| format!("{error:#}")));
-            // The file may hold a world of another name by now, and is then ignored.
-            let mut written =
-                written.filter(|read| !read.as_ref().is_ok_and(|world| world.name != name));
-            if written.is_none() && own_worlds.has(&name) {
-                written = Some(own_worlds.load(&name));
-            }
-
-            match written {
-                Some(read) => read.map_or_else(Self::Unreadable, Self::Written),
-                None => load_bundled(name.as_str()).map_or(Self::Gone, Self::Bundled),
-            }
-        });
+        let reading =
+            tokio::task::spawn_blocking(move || Self::read(&name, path.as_deref(), &own_worlds));
         Ok(reading
             .await
             .unwrap_or_else(|error| Self::Unreadable(error.to_string())))
+    }
+
+    /// The blocking part of [`Self::find`]. `last_path` is the file from which the world last ran.
+    fn read(name: &Slug, last_path: Option<&str>, own_worlds: &OwnWorlds) -> Self {
+        if let Some(path) = last_path.filter(|path| Path::new(path).is_file()) {
+            match parlor_world_files::load(path) {
+                Ok(world) if world.name == *name => return Self::Written(world),
+                // The file holds a world of another name by now, and is ignored.
+                Ok(_) => {}
+                Err(error) => return Self::Unreadable(format!("{error:#}")),
+            }
+        }
+
+        if own_worlds.has(name) {
+            return own_worlds
+                .load(name)
+                .map_or_else(Self::Unreadable, Self::Written);
+        }
+        load_bundled(name.as_str()).map_or(Self::Gone, Self::Bundled)
     }
 
     pub(super) fn world(&self) -> Option<&Arc<World>> {

@@ -6,6 +6,7 @@ use crate::process::world_roles::{TaskKey, WorldRole};
 use futures::future::join_all;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::Slug;
+use parlor_world::World;
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::Mutex;
@@ -114,32 +115,45 @@ impl RoleKeeper {
         }
 
         for (index, role) in self.roles.iter().enumerate() {
-            let needed = role.tasks(&self.server, &world)?;
-            let outdated: Vec<_> = served
-                .tasks
-                .extract_if(.., |tasks| {
-                    tasks.role == index && !needed.contains(&tasks.key) && !role.drains_inboxes()
-                })
-                .collect();
-            join_all(outdated.iter().map(|tasks| tasks.lifecycle.end_part())).await;
+            self.adjust_role(&mut served.tasks, &world, index, role)
+                .await?;
+        }
+        Ok(())
+    }
 
-            for key in needed {
-                let is_running = served
-                    .tasks
-                    .iter()
-                    .any(|tasks| tasks.role == index && tasks.key == key);
-                if is_running {
-                    continue;
-                }
-                let server = self.server.with_lifecycle(self.server.lifecycle.part());
-                let replaces = !outdated.is_empty();
-                role.start(&server, &world, &key, replaces)?;
-                served.tasks.push(RoleTasks {
-                    role: index,
-                    key,
-                    lifecycle: server.lifecycle,
-                });
+    /// Adjusts a world's `running` tasks for the one `role` that has this `index`. Outdated tasks have ended before the
+    /// new ones start.
+    async fn adjust_role(
+        &self,
+        running: &mut Vec<RoleTasks>,
+        world: &Arc<World>,
+        index: usize,
+        role: &WorldRole,
+    ) -> anyhow::Result<()> {
+        let needed = role.tasks(&self.server, world)?;
+        let outdated: Vec<_> = running
+            .extract_if(.., |tasks| {
+                tasks.role == index && !needed.contains(&tasks.key) && !role.drains_inboxes()
+            })
+            .collect();
+        join_all(outdated.iter().map(|tasks| tasks.lifecycle.end_part())).await;
+
+        for key in needed {
+            let is_running = running
+                .iter()
+                .any(|tasks| tasks.role == index && tasks.key == key);
+            if is_running {
+                continue;
             }
+            // The tasks get a lifecycle of their own, so that they can be ended without the rest.
+            let server = self.server.with_lifecycle(self.server.lifecycle.part());
+            let replaces = !outdated.is_empty();
+            role.start(&server, world, &key, replaces)?;
+            running.push(RoleTasks {
+                role: index,
+                key,
+                lifecycle: server.lifecycle,
+            });
         }
         Ok(())
     }

@@ -57,20 +57,25 @@ impl Server {
 
     /// Announces this process to the others, and starts the tasks that every role needs.
     pub(super) fn start(&mut self, announcement: ProcessAnnouncement<'_>) {
+        // The limit is raised because each person whom a model answers takes two files: their connection and the model
+        // call.
+        if let Err(error) = parlor_os::process::raise_open_files_limit() {
+            tracing::warn!(%error, "the limit of open files stays as it is: for more people, raise 'ulimit -n'");
+        }
+        gauges::expose_info(announcement.role);
+
+        self.start_presence_reports(announcement);
+        self.start_background_tasks();
+    }
+
+    /// Starts the task that regularly tells the store that this process is alive, and what it runs.
+    fn start_presence_reports(&self, announcement: ProcessAnnouncement<'_>) {
         let ProcessAnnouncement {
             role,
             names,
             supervised_as,
             deliveries,
         } = announcement;
-
-        // The limit is raised because each person whom a model answers takes two files: their connection and the model
-        // call.
-        if let Err(error) = parlor_os::process::raise_open_files_limit() {
-            tracing::warn!(%error, "the limit of open files stays as it is: for more people, raise 'ulimit -n'");
-        }
-        gauges::expose_info(role);
-
         let worlds = &self.parts.worlds();
         let report = RoleReport {
             pid: Some(std::process::id()),
@@ -87,7 +92,10 @@ impl Server {
         let reporting =
             parlor_workers::presence::run(runner, id, report, models_of, self.shutdown());
         self.lifecycle.helper(reporting);
+    }
 
+    /// Starts the relay, the usage meter, the embedding of lines, and the registry's watch for changed worlds.
+    fn start_background_tasks(&mut self) {
         if let Some(relay) = self.parts.relay.take() {
             self.lifecycle.helper(relay.run(self.shutdown()));
         }

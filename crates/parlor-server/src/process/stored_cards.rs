@@ -65,11 +65,33 @@ impl CatalogueReader {
             return Ok(Vec::new());
         }
 
+        // An unwanted character counts as gone, and one whose stamp is unchanged need not be read.
         let (mut listed, mut gone) = self.listings(store, world, version).await?;
         let unwanted = listed.extract_if(.., |listed| !is_wanted(listed));
         gone.extend(unwanted.map(|listed| listed.slug));
         listed.retain(|listed| self.stamps.get(&listed.slug) != Some(&CardStamp::of(listed)));
+        let mut changes = self.read_cards(store, world, &listed).await?;
 
+        // Nothing can fail from here on, so the reader's state is updated.
+        self.version = version;
+        self.stamps.extend(
+            listed
+                .iter()
+                .map(|listed| (listed.slug.clone(), CardStamp::of(listed))),
+        );
+        // Only the removal of a character that had been read is a change.
+        gone.retain(|slug| self.stamps.remove(slug).is_some());
+        changes.extend(gone.into_iter().map(|slug| (slug, None)));
+        Ok(changes)
+    }
+
+    /// Reads the cards of the `listed` characters, in batches. A card that is gone or unreadable gives no character.
+    async fn read_cards(
+        &self,
+        store: &dyn Store,
+        world: &Slug,
+        listed: &[CatalogueListing],
+    ) -> PortResult<Vec<CardChange>> {
         let mut changes = Vec::new();
         for batch in listed.chunks(CARDS_READ_AT_ONCE) {
             let readings = batch
@@ -81,16 +103,6 @@ impl CatalogueReader {
                 changes.push((listed.slug.clone(), character));
             }
         }
-
-        self.version = version;
-        self.stamps.extend(
-            listed
-                .iter()
-                .map(|listed| (listed.slug.clone(), CardStamp::of(listed))),
-        );
-        // Only the removal of a character that had been read is a change.
-        gone.retain(|slug| self.stamps.remove(slug).is_some());
-        changes.extend(gone.into_iter().map(|slug| (slug, None)));
         Ok(changes)
     }
 
@@ -123,6 +135,7 @@ impl CatalogueReader {
     }
 }
 
+/// Builds a catalogue's character from its card. `None`, with a warning in the log, if the card can't be read.
 fn character_of(
     world: &Slug,
     listed: &CatalogueListing,

@@ -146,6 +146,7 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
         USUAL_BROKER.clone_into(&mut settings.bus);
     }
 
+    // What can be checked without the store and the bus is checked first.
     let data_cache = DataCache::new(settings.tuning.data_cache_mib);
     let cache = resolve::cache(&settings, &data_cache)?;
     let readings = watched::read_all(kind.worlds)?;
@@ -158,6 +159,7 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
         check_recordable(&worlds)?;
     }
 
+    // Connect to the store and the bus.
     let metrics = telemetry::metrics();
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let lock = lock(&settings)?;
@@ -173,28 +175,19 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
     check_backends(kind.apart, &settings, &worlds, &*bus, &*store, &*cache)?;
 
     // Migrations come after the checks, so that a store that is refused has not been upgraded.
+    prepare_store(config, &settings, &*store, kind.no_migrate).await?;
     let wait = settings.wait.duration();
-    resolve::waiting(wait, || migrate(&*store, kind.no_migrate)).await?;
-    store_note::write(config);
-    if !settings.has_broker() {
-        // Without a broker, no other server works on this store.
-        resolve::waiting(wait, || trust_only_own_key(&*store, &settings.data_dir)).await?;
-    }
     let retention = resolve::waiting(wait, || config.retention_policy(&*store)).await?;
     resolve::waiting(wait, || warn_of_changed_issuer(&settings, &*store)).await?;
 
+    // Build the step runner without worlds. The registry then adds them.
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
     let mut process = ProcessRuntime::new(Vec::new(), store.clone(), clock.clone());
     process.data_cache = data_cache;
     let steps = StepParts::of_process(process, bus.clone(), kind.sweeps);
 
-    let follows = match kind.record {
-        None => FollowedChanges::All,
-        // A recording holds its world's files, but neither the catalogue nor what people say to characters.
-        Some(_) if worlds.iter().all(|world| world.has_chat()) => FollowedChanges::Casts,
-        Some(_) => FollowedChanges::None,
-    };
+    let follows = changes_to_follow(kind.record.is_some(), &worlds);
     let registry = WorldRegistry::new(RegistryOptions {
         admission: resolve::waiting(wait, || WorldAdmission::new(&settings, &*store, &*bus))
             .await?,
@@ -242,6 +235,35 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
         retention,
         _lock: lock,
     })
+}
+
+/// Migrates the store, notes in the data directory which store is used, and decides whose keys it trusts.
+async fn prepare_store(
+    config: &Config,
+    settings: &Settings,
+    store: &dyn Store,
+    no_migrate: bool,
+) -> anyhow::Result<()> {
+    let wait = settings.wait.duration();
+    resolve::waiting(wait, || migrate(store, no_migrate)).await?;
+    store_note::write(config);
+    if !settings.has_broker() {
+        // Without a broker, no other server works on this store.
+        resolve::waiting(wait, || trust_only_own_key(store, &settings.data_dir)).await?;
+    }
+    Ok(())
+}
+
+/// Which changes the running `worlds` take over. A process that records must stay with what its recording can replay.
+fn changes_to_follow(is_recording: bool, worlds: &[Arc<World>]) -> FollowedChanges {
+    if !is_recording {
+        FollowedChanges::All
+    } else if worlds.iter().all(|world| world.has_chat()) {
+        // A recording holds its world's files, but neither the catalogue nor what people say to characters.
+        FollowedChanges::Casts
+    } else {
+        FollowedChanges::None
+    }
 }
 
 /// Opens the store, and waits for it if it can't be reached yet.

@@ -41,21 +41,7 @@ pub fn install(service: &str, bus: &str) -> anyhow::Result<()> {
         );
     }
 
-    let exporter = opentelemetry_otlp::SpanExporter::builder()
-        .with_http()
-        .build()
-        .context("traces can't be sent to OTEL_EXPORTER_OTLP_ENDPOINT")?;
-
-    let mut batches = BatchConfigBuilder::default();
-    if variable("OTEL_BSP_MAX_QUEUE_SIZE").is_none() {
-        batches = batches.with_max_queue_size(QUEUE_SIZE_MAX);
-    }
-    if variable("OTEL_BSP_MAX_EXPORT_BATCH_SIZE").is_none() {
-        batches = batches.with_max_export_batch_size(BATCH_MAX);
-    }
-    let mut processor = BatchSpanProcessor::builder(exporter)
-        .with_batch_config(batches.build())
-        .build();
+    let mut processor = batch_processor()?;
     processor.set_resource(&resource(service));
 
     let tracer = Otlp {
@@ -68,6 +54,26 @@ pub fn install(service: &str, bus: &str) -> anyhow::Result<()> {
     };
     trace::install(Arc::new(tracer));
     Ok(())
+}
+
+/// The processor that exports spans in batches. Parlor's sizes of the queue and of a batch apply unless the environment
+/// sets them.
+fn batch_processor() -> anyhow::Result<BatchSpanProcessor> {
+    let exporter = opentelemetry_otlp::SpanExporter::builder()
+        .with_http()
+        .build()
+        .context("traces can't be sent to OTEL_EXPORTER_OTLP_ENDPOINT")?;
+
+    let mut batches = BatchConfigBuilder::default();
+    if variable("OTEL_BSP_MAX_QUEUE_SIZE").is_none() {
+        batches = batches.with_max_queue_size(QUEUE_SIZE_MAX);
+    }
+    if variable("OTEL_BSP_MAX_EXPORT_BATCH_SIZE").is_none() {
+        batches = batches.with_max_export_batch_size(BATCH_MAX);
+    }
+    Ok(BatchSpanProcessor::builder(exporter)
+        .with_batch_config(batches.build())
+        .build())
 }
 
 /// Flushes the remaining spans when the process ends.
@@ -175,6 +181,7 @@ impl Tracer for Otlp {
 }
 
 impl Otlp {
+    /// Converts one of Parlor's spans to OpenTelemetry's form. A span of a message also gets the name of the bus.
     fn span_data(&self, span: Span) -> SpanData {
         let mut links = SpanLinks::default();
         links.links.extend(

@@ -313,6 +313,7 @@ impl ParlorPerson {
     }
 }
 
+/// Looks up a world and a character in it by name. Fails unless this visitor may talk with that character.
 fn find_character(
     parts: &LibraryParts,
     visitor: &Visitor,

@@ -57,6 +57,7 @@ impl ParlorPerson {
             .await
             .map_err(ParlorError::from_talk_error)?;
 
+        // The verdict is read from the stored case, because an earlier accusation may have closed it.
         let (case, _) = parts
             .talks
             .case(&player)

@@ -104,31 +104,26 @@ impl TalkHandle {
         let id = self.id;
         let asking = tokio::spawn(async move {
             let wants_pieces = false;
-            let subscribed = parts
-                .talks
-                .subscribe(visitor.clone(), id.into(), None, wants_pieces);
+            let resume_after = None;
+            let subscribed =
+                parts
+                    .talks
+                    .subscribe(visitor.clone(), id.into(), resume_after, wants_pieces);
             let (talk, mut subscription) =
                 subscribed.await.map_err(ParlorError::from_talk_error)?;
 
             let answered = parts
                 .shutdown
                 .run_until_cancelled(async {
-                    let is_whisper = matches!(&request, SeatRequest::Line(line) if line.whisper);
-                    if is_whisper && subscription.seat.kind() == TalkKind::Chat {
-                        return Err(ParlorError::Invalid(
-                            "a chat has no whispers: use `say`".to_owned(),
-                        ));
-                    }
+                    check_can_whisper(&request, &subscription)?;
                     let awaited = subscription.seat.ask(&talk, request).await;
-                    wait_for_answers(
-                        awaited.map_err(ParlorError::from_talk_error)?,
-                        &mut subscription,
-                    )
-                    .await
+                    let awaited = awaited.map_err(ParlorError::from_talk_error)?;
+                    wait_for_answers(awaited, &mut subscription).await
                 })
                 .await;
             subscription.seat.step_out().await;
 
+            // `None` means that the server has shut down meanwhile.
             let awaited = answered.ok_or(ParlorError::Stopped)??;
             let reader = SeatView::new(&parts.talks.worlds, &talk, &visitor);
             Ok(answers_with_help(&awaited, &reader))
@@ -468,6 +463,20 @@ async fn wait_for_answers(
         return Err(ParlorError::NoAnswer);
     }
     Ok(awaited)
+}
+
+/// Refuses a whisper in a chat. Every other request passes.
+fn check_can_whisper(
+    request: &SeatRequest,
+    subscription: &TalkSubscription,
+) -> Result<(), ParlorError> {
+    let is_whisper = matches!(request, SeatRequest::Line(line) if line.whisper);
+    if is_whisper && subscription.seat.kind() == TalkKind::Chat {
+        return Err(ParlorError::Invalid(
+            "a chat has no whispers: use `say`".to_owned(),
+        ));
+    }
+    Ok(())
 }
 
 /// Converts the answers. The caller doesn't get the person's own line, so its crisis help goes with the first answer.

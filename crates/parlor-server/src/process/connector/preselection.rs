@@ -60,6 +60,8 @@ impl LiveConnector {
         .await
     }
 
+    /// Chooses an embedding model for recall by meaning, or none, by what calls to the provider of `chat_model` cost.
+    /// Does nothing if the operator or a setting has chosen one.
     async fn preselect_recall(
         &self,
         chat_model: &NamedModel,

@@ -44,6 +44,8 @@ impl LiveConnector {
         }
     }
 
+    /// Switches recall by meaning on or off for the operator. It is switched on with an embedding model that the
+    /// provider offers, after a trial call.
     pub(super) async fn switch_recall(&self, is_on: bool) -> Result<(), ConnectError> {
         self.check_can_rebuild()?;
         if let Some(source) = self.slot.current().config.source_of_embeddings() {

@@ -47,18 +47,45 @@ fn unusable(error: parlor_cards::CardError) -> EditorError {
 fn store_picture(file: &EditedFile, slug: &Slug, bytes: Vec<u8>) -> EditorResult<AttachedFile> {
     let face =
         Face::new(bytes).map_err(|why| EditorError::Unusable(format!("the picture {why}")))?;
-    let extension = match face.media_type {
-        "image/svg+xml" => "svg",
-        "image/png" => "png",
-        "image/jpeg" => "jpg",
-        "image/webp" => "webp",
-        _ => {
-            return Err(EditorError::Unusable(
-                "the picture is not an SVG, PNG, JPEG or WebP".to_owned(),
-            ));
-        }
-    };
+    let extension = extension_of(&face)?;
+    let faces = faces_directory(file)?;
 
+    let new_name = format!("{slug}.{extension}");
+    if parlor_os::files::check_name(new_name.as_ref()).is_err() {
+        return Err(EditorError::Refused(format!(
+            "a picture is named after its character, and Windows doesn't allow '{new_name}': give the character another slug"
+        )));
+    }
+
+    let dir = directory_of(&file.path).join(&faces);
+    let old_names = copy_pictures_to_history(file, &dir, slug)?;
+
+    write_within_quota(file, &format!("{faces}/{new_name}"), &face.bytes)?;
+    // A picture of another format has not been overwritten, and must not stay beside the new one.
+    for name in old_names.iter().filter(|name| **name != new_name) {
+        fs::remove_file(dir.join(name)).map_err(|error| unwritable(&dir, &error))?;
+    }
+    Ok(AttachedFile {
+        path: faces,
+        name: None,
+    })
+}
+
+/// The file name extension for a picture's format. Fails for a format that a character's picture can't have.
+fn extension_of(face: &Face) -> EditorResult<&'static str> {
+    match face.media_type {
+        "image/svg+xml" => Ok("svg"),
+        "image/png" => Ok("png"),
+        "image/jpeg" => Ok("jpg"),
+        "image/webp" => Ok("webp"),
+        _ => Err(EditorError::Unusable(
+            "the picture is not an SVG, PNG, JPEG or WebP".to_owned(),
+        )),
+    }
+}
+
+/// The directory for a world's pictures, relative to its file. Fails if the file names one that is not below it.
+fn faces_directory(file: &EditedFile) -> EditorResult<String> {
     let saved = located::readable_part(&file.text()?);
     let faces_setting = saved["world"]["faces"]
         .as_str()
@@ -71,34 +98,23 @@ fn store_picture(file: &EditedFile, slug: &Slug, bytes: Vec<u8>) -> EditorResult
         let why = "pictures are only added to a directory below the world file: name one with 'faces' under [world]";
         return Err(EditorError::Refused(why.to_owned()));
     }
+    Ok(faces)
+}
 
-    let new_name = format!("{slug}.{extension}");
-    if parlor_os::files::check_name(new_name.as_ref()).is_err() {
-        return Err(EditorError::Refused(format!(
-            "a picture is named after its character, and Windows doesn't allow '{new_name}': give the character another slug"
-        )));
-    }
-
-    let dir = directory_of(&file.path).join(&faces);
-    let names = Face::EXTENSIONS.map(|extension| format!("{slug}.{extension}"));
-    let old_names: Vec<_> = names
-        .iter()
-        .filter(|name| dir.join(name).is_file())
-        .collect();
-    for name in &old_names {
+/// Copies the pictures that a character has in `dir`, in any format, to the world's earlier versions. Returns their names.
+fn copy_pictures_to_history(
+    file: &EditedFile,
+    dir: &std::path::Path,
+    slug: &Slug,
+) -> EditorResult<Vec<String>> {
+    let mut names = Vec::from(Face::EXTENSIONS.map(|extension| format!("{slug}.{extension}")));
+    names.retain(|name| dir.join(name).is_file());
+    for name in &names {
         let copied = private::create_dir(&file.history)
             .and_then(|()| fs::copy(dir.join(name), file.history.join(name)));
         copied.map_err(|error| unwritable(&file.history, &error))?;
     }
-
-    write_within_quota(file, &format!("{faces}/{new_name}"), &face.bytes)?;
-    for name in old_names.into_iter().filter(|name| **name != new_name) {
-        fs::remove_file(dir.join(name)).map_err(|error| unwritable(&dir, &error))?;
-    }
-    Ok(AttachedFile {
-        path: faces,
-        name: None,
-    })
+    Ok(names)
 }
 
 fn write_within_quota(file: &EditedFile, path: &str, bytes: &[u8]) -> EditorResult<()> {

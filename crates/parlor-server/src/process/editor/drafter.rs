@@ -119,6 +119,7 @@ impl WorldDrafter for LiveEditor {
                 return state.status_of(draft, is_running).await;
             }
 
+            // If the draft has become a world already, the run will replace that version of its file.
             let mut version = None;
             if state.own_worlds.has(&draft.brief.name) {
                 let text = state.read(&name).await?.text;
@@ -161,6 +162,7 @@ impl WorldDrafter for LiveEditor {
 }
 
 impl EditorState {
+    /// Makes a draft with a free name, of which no part is written yet. Fails if there is no model to write it.
     async fn new_draft(self: &Arc<Self>, options: DraftOptions) -> EditorResult<DraftedWorld> {
         self.check_can_create()?;
         let state = self.clone();
@@ -226,6 +228,7 @@ impl EditorState {
         .ok_or(EditorError::NoModel)
     }
 
+    /// What the page shows of a draft, with an estimate for the parts that are still due if there is a model for them.
     async fn status_of(
         self: &Arc<Self>,
         draft: DraftedWorld,
@@ -278,9 +281,12 @@ impl EditorState {
                     tell: &|waiting| *task.waiting.lock() = Some(waiting),
                 };
                 let running = file.run(&mut draft, &filler, patience, |_, _| {
-                    *task.waiting.lock() = None
+                    // The draft has made progress, so it no longer waits.
+                    *task.waiting.lock() = None;
                 });
                 let text = running.await?;
+
+                // The draft's file records whether its text has become a world.
                 let written = state.write_drafted(&name, text, version).await;
                 file.save_outcome(&mut draft, written.map_err(|error| error.to_string()))?;
                 file.mark_written(&mut draft)

@@ -25,6 +25,34 @@ pub(super) struct CheckedText {
 }
 
 impl CheckedText {
+    /// Puts the results of a check together. `loaded` is the world, or the mistakes that keep the text from being one.
+    fn new(
+        text: String,
+        document: Option<Value>,
+        loaded: Result<Arc<World>, Vec<FileProblem>>,
+        review: PlotReview,
+    ) -> Self {
+        let world = loaded.as_ref().ok().cloned();
+        let cast = world.iter().flat_map(|world| &world.cast);
+        let checked = CheckedDraft {
+            cast: cast
+                .map(|who| NameAndSlug::new(who.slug.clone(), who.name.clone()))
+                .collect(),
+            warnings: world
+                .iter()
+                .flat_map(|world| models::warnings(world))
+                .chain(review.warnings)
+                .chain(review.notes)
+                .collect(),
+            consequences: Vec::new(),
+            solution: review.solution,
+            findings: located::with_pointers(&text, loaded.err().unwrap_or_default()),
+            document,
+            text,
+        };
+        Self { checked, world }
+    }
+
     pub(super) fn valid_world(&self) -> EditorResult<Arc<World>> {
         self.world
             .clone()
@@ -49,17 +77,17 @@ impl EditorState {
 
         let permit = self.check_permits.clone().acquire_owned().await;
         let former_slugs = self.outlined_slugs(&file.name).await;
-        let before = self.parts.registry.worlds().get_open(&file.name);
+        let running_world = self.parts.registry.worlds().get_open(&file.name);
         let (state, edited) = (self.clone(), file.clone());
         let (text, document, mut loaded, review) = blocking(move || {
             // The check goes on if its request is cancelled, so the permit moves here.
             let _permit = permit;
             let saved_world = || {
-                before
+                running_world
                     .clone()
                     .or_else(|| state.own_worlds.load(&edited.name).ok())
             };
-            let mut text = references::apply_with_consequences(
+            let text = references::apply_with_consequences(
                 with_plain_line_ends(&text),
                 changes,
                 &saved_world,
@@ -67,17 +95,11 @@ impl EditorState {
             )
             .map_err(EditorError::Unusable)?;
             check_size(&text)?;
-
-            let mut document = located::document_of(&text);
-            let uids = document.as_ref().map(references::uids_for_successors);
-            if let Some(uids) = uids.filter(|uids| !uids.is_empty()) {
-                text = text_changes::apply(&text, &uids).map_err(EditorError::Unusable)?;
-                document = located::document_of(&text);
-            }
+            let (text, document) = with_successor_uids(text)?;
 
             let loaded = load_confined(&edited, &text, document.as_ref()).and_then(|world| {
                 state
-                    .admit(&edited, world, before.as_deref())
+                    .admit(&edited, world, running_world.as_deref())
                     .map_err(|problem| locate(&edited, &text, problem))
             });
             let review = loaded.as_ref().ok().map(|world| review_of(world, &text));
@@ -85,34 +107,18 @@ impl EditorState {
         })
         .await?;
 
+        // The last check is asynchronous, so it can't run with the others.
         if let Ok(world) = &loaded
             && let Err(error) = self.parts.registry.check_own_inboxes(world).await
         {
             loaded = Err(locate(&file, &text, problem_at("/routing", &error)));
         }
 
-        let world = loaded.as_ref().ok().cloned();
-        let cast = world.iter().flat_map(|world| &world.cast);
-        let checked = CheckedDraft {
-            cast: cast
-                .map(|who| NameAndSlug::new(who.slug.clone(), who.name.clone()))
-                .collect(),
-            warnings: world
-                .iter()
-                .flat_map(|world| models::warnings(world))
-                .chain(review.warnings)
-                .chain(review.notes)
-                .collect(),
-            consequences: Vec::new(),
-            solution: review.solution,
-            findings: located::with_pointers(&text, loaded.err().unwrap_or_default()),
-            document,
-            text,
-        };
-        Ok(CheckedText { checked, world })
+        Ok(CheckedText::new(text, document, loaded, review))
     }
 
     /// Applies this server's settings to a valid world, and checks that it could take the place of the `running` one.
+    /// A problem points at the part of the file that has to be changed.
     pub(super) fn admit(
         &self,
         file: &EditedFile,
@@ -158,6 +164,20 @@ impl EditorState {
             .map_err(|error| problem_at("/llm", &error))?;
         Ok(world)
     }
+}
+
+/// Gives a uid of its own to each fact that would otherwise get one that another fact has pinned. Returns the text and
+/// its tables, which are `None` if it can't be parsed.
+fn with_successor_uids(text: String) -> EditorResult<(String, Option<Value>)> {
+    let document = located::document_of(&text);
+    let uids = document.as_ref().map(references::uids_for_successors);
+    let Some(uids) = uids.filter(|uids| !uids.is_empty()) else {
+        return Ok((text, document));
+    };
+
+    let text = text_changes::apply(&text, &uids).map_err(EditorError::Unusable)?;
+    let document = located::document_of(&text);
+    Ok((text, document))
 }
 
 /// Checks a text as if it stood in the world's file.

@@ -52,6 +52,7 @@ impl EditorState {
             checked = self.check_draft(file, text, Vec::new()).await?.checked;
         }
 
+        // The consequences for people are also shown as the first warnings.
         match identified {
             Ok(version) => checked.consequences = version.consequences,
             Err(error) => checked.warnings.push(format!(
@@ -172,26 +173,20 @@ impl EditorState {
             .filter(|who| !who.has_left)
             .map(|who| &who.slug)
             .collect();
-        if world
+        let has_new_character = world
             .cast
             .iter()
-            .all(|who| current_slugs.contains(&who.slug))
-        {
+            .any(|who| !current_slugs.contains(&who.slug));
+        if !has_new_character {
             return Ok(BTreeSet::new());
         }
 
         let store = &self.parts.store;
         let stakes = store.character_stakes(&world.name).await;
-        let listed = store
-            .catalogue(&world.name)
-            .await
-            .map_err(store_failed)?
-            .into_iter();
-        Ok(stakes
-            .map_err(store_failed)?
-            .into_keys()
-            .chain(listed.map(|listed| listed.slug))
-            .collect())
+        let catalogue = store.catalogue(&world.name).await.map_err(store_failed)?;
+        let slugs_with_data = stakes.map_err(store_failed)?.into_keys();
+        let catalogue_slugs = catalogue.into_iter().map(|listed| listed.slug);
+        Ok(slugs_with_data.chain(catalogue_slugs).collect())
     }
 }
 

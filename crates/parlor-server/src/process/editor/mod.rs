@@ -237,6 +237,7 @@ impl EditorState {
         )))
     }
 
+    /// A world's entry in the editor's list. An open world is described as it runs, and a closed one from its file.
     async fn describe(&self, file: &Arc<EditedFile>) -> EditorResult<EditableWorld> {
         let open_world = self.parts.registry.worlds().get_open(&file.name);
         let summary = match (open_world, &file.running) {
@@ -277,6 +278,8 @@ impl EditorState {
         .await
     }
 
+    /// Replaces a world's file with `text`, and reloads the world. Fails if the text has mistakes, or if the file no
+    /// longer has the `version` that was edited.
     async fn save(
         self: Arc<Self>,
         name: String,
@@ -301,6 +304,7 @@ impl EditorState {
         })
     }
 
+    /// Closes a world that was made on the page, and removes its files and its draft.
     async fn remove(self: Arc<Self>, name: String) -> EditorResult<()> {
         let file = self.find(&name).await?;
         // A draft needs the lock to finish, so it is stopped first.
@@ -318,10 +322,11 @@ impl EditorState {
                 .map_err(|error| refused(error.into()))?;
         }
 
+        let is_openable = false;
         self.parts
             .registry
             .worlds()
-            .note_openable(file.name.clone(), false);
+            .note_openable(file.name.clone(), is_openable);
 
         let own_worlds = self.own_worlds.clone();
         let now = self.parts.clock.now();

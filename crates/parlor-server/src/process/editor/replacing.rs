@@ -58,15 +58,7 @@ impl EditorState {
         let file = self.find(name.as_str()).await.ok();
         let (state, slug, edited) = (self.clone(), name.clone(), file.clone());
         let (mut started, world, document) = blocking(move || {
-            let mut started = match &edited {
-                Some(file) => fit_to_file(bundle, file)?,
-                None => adopt_upload(bundle, &slug)?,
-            };
-            started.bundle.text = with_plain_line_ends(&started.bundle.text);
-            let (world, _) = check_whole(&slug, &started.bundle)?;
-            if let Some(file) = &edited {
-                state.check_can_run(file, &world, &started.bundle.text)?;
-            }
+            let (started, world) = state.check_upload(bundle, &slug, edited.as_deref())?;
             let document = located::document_of(&started.bundle.text).unwrap_or_default();
             Ok((started, world, document))
         })
@@ -77,6 +69,7 @@ impl EditorState {
             .await
             .map_err(refused)?;
 
+        // Match the upload's characters and facts with those of the earlier versions, and pin the result in its text.
         let mut version = self.identify(&world, &document).await?;
         // A picture is named after its character's slug, so it is renamed if the character gets another one.
         if let Some(faces) = faces_dir(&document) {
@@ -86,6 +79,7 @@ impl EditorState {
         }
         started.bundle.text = with_changes(started.bundle.text, version.pins).await?;
 
+        // The files that would be overwritten count among the consequences.
         let edited = file.clone();
         let (started, overwritten) = blocking(move || {
             let overwritten = edited.and_then(|file| overwritten_files(&file, &started.bundle));
@@ -99,6 +93,27 @@ impl EditorState {
             started,
             consequences: version.consequences,
         })
+    }
+
+    /// Adapts an upload to the world `name`, whose `file` may be gone, and checks that it could run in that world's place.
+    /// This blocks.
+    fn check_upload(
+        &self,
+        bundle: WorldBundle,
+        name: &Slug,
+        file: Option<&EditedFile>,
+    ) -> EditorResult<(StartedWorld, Arc<World>)> {
+        let mut started = match file {
+            Some(file) => fit_to_file(bundle, file)?,
+            None => adopt_upload(bundle, name)?,
+        };
+        started.bundle.text = with_plain_line_ends(&started.bundle.text);
+
+        let (world, _) = check_whole(name, &started.bundle)?;
+        if let Some(file) = file {
+            self.check_can_run(file, &world, &started.bundle.text)?;
+        }
+        Ok((started, world))
     }
 
     /// Checks that this server can run `world`. It must fit in place of the running version only if the server was
@@ -173,6 +188,7 @@ impl EditorState {
         })
     }
 
+    /// Writes an upload over an existing world's files and catalogue, and runs the new version.
     async fn overwrite(
         &self,
         file: Arc<EditedFile>,
@@ -196,22 +212,14 @@ impl EditorState {
         tracing::info!(world.name = %name, "the operator replaced a world with an upload");
 
         // If the new version can't replace the running one, the world is closed here and opened again below.
-        let is_bundled = false;
-        let admitted = self
-            .parts
-            .registry
-            .admission()
-            .admit(world.clone(), is_bundled);
-        let running = self.parts.registry.worlds().get_open(&name);
-        if let (Ok(next), Some(running)) = (admitted, running)
-            && admission::check_replaces(&next, &running).is_err()
-        {
+        if self.needs_reopening(&name, &world) {
             opener
                 .close(name.as_str())
                 .await
                 .map_err(|error| refused(error.into()))?;
         }
 
+        // The files are replaced by now, so the world is opened even if its catalogue could not be filled.
         let replaces = true;
         let filled = self.fill_catalogue(&world, cards, replaces).await;
         self.parts.registry.reload(&name).await;
@@ -225,6 +233,17 @@ impl EditorState {
             notes,
             ..self.read(name.as_str()).await?
         })
+    }
+
+    /// Whether the world `name` is running in a version that `world` can't replace while it runs.
+    fn needs_reopening(&self, name: &Slug, world: &Arc<World>) -> bool {
+        let registry = &self.parts.registry;
+        let is_bundled = false;
+        let admitted = registry.admission().admit(world.clone(), is_bundled);
+        match (admitted, registry.worlds().get_open(name)) {
+            (Ok(next), Some(running)) => admission::check_replaces(&next, &running).is_err(),
+            _ => false,
+        }
     }
 }
 

@@ -31,16 +31,14 @@ const LINES_MAX: usize = 12;
 /// The longest that a trial waits for a language model.
 const TIME_MAX: Duration = Duration::from_secs(300);
 
+/// Returns a character's answer to the trial's lines, or a short conversation among the characters if it has no lines.
+/// Nothing reaches the server's store.
 pub(super) async fn run(
     parts: &ServerParts,
     world: Arc<World>,
     trial: DraftTrial,
 ) -> EditorResult<Vec<TrialLine>> {
-    let character_names = Vec::from_iter(trial.character);
-    let character = named_characters(&world, &character_names)
-        .map_err(unusable)?
-        .pop()
-        .cloned();
+    let character = find_character(&world, trial.character)?;
     let (world, models) = if trial.uses_model {
         with_models(parts, world)?
     } else {
@@ -82,6 +80,25 @@ pub(super) async fn run(
     }
 }
 
+/// The character that a trial names, or `None` if it names nobody. Fails if the world has no such character.
+fn find_character(world: &World, name: Option<String>) -> EditorResult<Option<Arc<Character>>> {
+    let names = Vec::from_iter(name);
+    let mut characters = named_characters(world, &names).map_err(unusable)?;
+    Ok(characters.pop().cloned())
+}
+
+/// Fails unless the world's file has at least two characters who could talk to each other.
+fn check_can_converse(world: &World) -> EditorResult<()> {
+    let why = match world.public_cast().count() {
+        0 => {
+            "the file has no characters, and bots only come to a running world: save it and go there"
+        }
+        1 => "a conversation needs two characters: say something to this one instead",
+        _ => return Ok(()),
+    };
+    Err(EditorError::Unusable(why.to_owned()))
+}
+
 /// The server's models. Their calls count for the world, within the daily limits of the version that runs.
 fn with_models(
     parts: &ServerParts,
@@ -117,16 +134,7 @@ async fn converse(
     seed: u64,
     lines: &mut Vec<TrialLine>,
 ) -> EditorResult<()> {
-    let refusal = match world.public_cast().count() {
-        0 => Some(
-            "the file has no characters, and bots only come to a running world: save it and go there",
-        ),
-        1 => Some("a conversation needs two characters: say something to this one instead"),
-        _ => None,
-    };
-    if let Some(why) = refusal {
-        return Err(EditorError::Unusable(why.to_owned()));
-    }
+    check_can_converse(world)?;
 
     let enough = CancellationToken::new();
     let collect_line = |change: &Change| {
@@ -157,7 +165,7 @@ async fn converse(
         .map_err(|error| refused(error.into()))
 }
 
-/// A character's answer to a person.
+/// A character's answer to a person's `lines`. Without a `character`, the first of the cast answers.
 async fn answer(
     runner: &Arc<StepRunner>,
     world: &World,

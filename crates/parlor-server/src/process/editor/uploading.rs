@@ -25,10 +25,12 @@ struct UnpackedUpload {
 }
 
 impl EditorState {
+    /// Installs an uploaded world. If its name is taken, the upload replaces that world, gets another name, or is
+    /// refused with `EditorError::Taken` so that the operator can choose, as `if_taken` says.
     pub(super) async fn upload(self: Arc<Self>, upload: WorldUpload) -> EditorResult<SavedWorld> {
         let WorldUpload {
             bytes,
-            name: given,
+            name: given_name,
             if_taken,
         } = upload;
         let _writing = self.writing.lock().await;
@@ -39,13 +41,9 @@ impl EditorState {
 
         // A twin is the world on this server that has or had the upload's uid.
         let twin = self.world_with_uid(upload.uid).await?;
-        let wanted_name = match (&given, &twin) {
-            (Some(given), _) => valid_name(given)?,
-            (None, Some(twin)) => twin.clone(),
-            (None, None) => Slug::candidates(&upload.name)
-                .next()
-                .expect("every name has some"),
-        };
+        let wanted_name = upload.wanted_name(given_name.as_deref(), twin.as_ref())?;
+
+        // Without a conflict, the upload becomes a new world. It also does if only a bundled world has the name.
         let is_bundled = parlor_world_files::bundled_names().contains(&wanted_name.as_str());
         // A name can be neither present nor free: the world's file is gone, but the store still has its data.
         let is_present = self.find(wanted_name.as_str()).await.is_ok();
@@ -60,12 +58,13 @@ impl EditorState {
         }
         if is_free || (is_bundled && !is_present) {
             return self
-                .install_beside(upload, given, twin.is_some(), None)
+                .install_beside(upload, given_name, twin.is_some(), None)
                 .await;
         }
 
+        // The name is taken. By default, an upload only replaces an earlier version of itself whose file is gone.
         let is_same = twin.as_ref() == Some(&wanted_name);
-        let waiting = WorldPast::of(&*self.parts.store, &wanted_name)
+        let stored_data = WorldPast::of(&*self.parts.store, &wanted_name)
             .await
             .map_err(store_failed)?
             .to_string();
@@ -78,20 +77,13 @@ impl EditorState {
         match if_taken.unwrap_or(default_choice) {
             IfNameTaken::Replace => {
                 let replacement = self.prepare_replacement(wanted_name, upload.bundle).await?;
-                self.replace(replacement, &waiting).await
-            }
-            IfNameTaken::Beside if given.is_none() => {
-                let hint = format!(
-                    "the store has {waiting} for '{wanted_name}': to give this world that place instead, upload it again \
-                     and replace '{wanted_name}'"
-                );
-                // The hint is only for an operator who hasn't chosen this.
-                let hint = if_taken.is_none().then_some(hint);
-                self.install_beside(upload, None, twin.is_some(), hint)
-                    .await
+                self.replace(replacement, &stored_data).await
             }
             IfNameTaken::Beside => {
-                self.install_beside(upload, given, twin.is_some(), None)
+                // The hint is only for an operator who has chosen neither a name nor this outcome.
+                let needs_hint = given_name.is_none() && if_taken.is_none();
+                let hint = needs_hint.then(|| hint_at_replacing(&wanted_name, &stored_data));
+                self.install_beside(upload, given_name, twin.is_some(), hint)
                     .await
             }
             IfNameTaken::Ask => {
@@ -102,7 +94,7 @@ impl EditorState {
                     name: wanted_name,
                     is_present,
                     is_same,
-                    stored_data: waiting,
+                    stored_data,
                     replacing: replacement
                         .map(WorldReplacement::into_consequences)
                         .map_err(|error| error.to_string()),
@@ -156,6 +148,19 @@ impl EditorState {
 }
 
 impl UnpackedUpload {
+    /// The name that the operator has given, or else that of the upload's twin, or else the one in its file.
+    fn wanted_name(&self, given_name: Option<&str>, twin: Option<&Slug>) -> EditorResult<Slug> {
+        match (given_name, twin) {
+            (Some(given_name), _) => valid_name(given_name),
+            (None, Some(twin)) => Ok(twin.clone()),
+            (None, None) => Ok(Slug::candidates(&self.name)
+                .next()
+                .expect("every name has some")),
+        }
+    }
+}
+
+impl UnpackedUpload {
     fn read(bytes: &[u8]) -> EditorResult<Self> {
         let bundle = unpack(bytes)?;
         let document = located::readable_part(&bundle.text);
@@ -197,4 +202,12 @@ fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
         text,
         ..WorldBundle::default()
     })
+}
+
+/// Tells the operator how an upload can take over the data that is `waiting` in the store under the name that it wanted.
+fn hint_at_replacing(wanted_name: &Slug, waiting: &str) -> String {
+    format!(
+        "the store has {waiting} for '{wanted_name}': to give this world that place instead, upload it again \
+         and replace '{wanted_name}'"
+    )
 }

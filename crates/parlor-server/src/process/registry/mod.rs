@@ -384,8 +384,8 @@ impl WorldRegistry {
         Ok(())
     }
 
-    /// Passes any changes to the runner. Returns false if the casts can't be checked, or if that of the world `wanted`
-    /// can't be changed. Failures are logged and retried.
+    /// Passes any changes of files, catalogues and directories to the runner. Returns false if the store can't be read, or
+    /// if the new cast of the world `wanted` can't be applied. Failures are logged, and retried by the next call.
     async fn follow_changes(&self, wanted: Option<&Slug>) -> bool {
         let mut entries = self.entries.lock().await;
         if self.follows_files() {
@@ -407,11 +407,11 @@ impl WorldRegistry {
         let expired_before = bots::expired_before(self.runner(), self.runner().clock().now());
         let mut is_up_to_date = true;
         for entry in entries.iter_mut() {
-            let world = match entry
+            let changed_world = entry
                 .catalogue
                 .follow(self.store(), &versions, expired_before)
-                .await
-            {
+                .await;
+            let world = match changed_world {
                 Ok(Some(world)) => world,
                 Ok(None) => continue,
                 Err(error) => return report_unchecked(&error),

@@ -7,6 +7,7 @@ use parlor_model::Slug;
 use parlor_ports::PortError;
 use parlor_world::{Origin, World};
 use parlor_world_files::watched::{self, FileStamps, WorldReading};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::spawn_blocking;
 
@@ -47,6 +48,8 @@ impl WorldRegistry {
         }
     }
 
+    /// Reads a world's files again and runs the new version. If that fails, the entry records the problem, which is logged
+    /// once.
     async fn reload_entry(&self, entries: &mut [RegistryEntry], index: usize) {
         let location = entries[index].file.location.clone();
         let Ok(read) = spawn_blocking(move || watched::read(location)).await else {
@@ -60,24 +63,7 @@ impl WorldRegistry {
             Err(failed) => (failed.stamps, Err(failed.error)),
         };
 
-        let entry = &mut entries[index];
-        let error = outcome.err();
-        // If the store or the bus is away, the same files are tried again at the next check.
-        let cause = error
-            .as_ref()
-            .and_then(anyhow::Error::downcast_ref::<PortError>);
-        if !cause.is_some_and(PortError::is_retryable) {
-            entry.seen_stamps = stamps;
-        }
-
-        let problem = error.map(|error| format!("{error:#}"));
-        if problem != entry.file.problem
-            && let Some(problem) = &problem
-        {
-            tracing::warn!(world.name = %entry.name(),
-                "the world's file has changed but can't be used, so its earlier version keeps running: {problem}");
-        }
-        entry.file.problem = problem;
+        entries[index].note_reload(stamps, outcome);
     }
 
     /// Replaces a running world. Everything that can fail is done before the first change.
@@ -94,17 +80,15 @@ impl WorldRegistry {
             return Ok(());
         }
 
-        let file = self.admit(&reading)?;
-        admission::check_replaces(&file, running.catalogue.file())
-            .map_err(|fixed| anyhow!("{fixed}: undo that change, or restart the server"))?;
-        admission::check_startable(&file)?;
-        check_new_inboxes(&file, entries)?;
+        let file = self.admit_successor(&reading, running, entries)?;
 
         let files = std::slice::from_ref(&file);
         let (entry, world) = self.prepare(reading, file.clone()).await?;
         // This only checks that the models can be built.
         runtime::decision_models(files, self.options.models.models())?;
-        let next = self.runtime_of(world.clone())?;
+        let next_runtime = self.runtime_of(world.clone())?;
+
+        // From here on, the running world is changed.
         let before = self
             .worlds()
             .get(&world.name)
@@ -115,7 +99,7 @@ impl WorldRegistry {
 
         self.runner()
             .note_departures(&before, &world, former_recipients(&before, &world));
-        self.runner().process.recast(next);
+        self.runner().process.recast(next_runtime);
         entries[index] = entry;
         self.record_outline(&mut entries[index]).await;
         tracing::info!(world.name = %world.name, "the world's file has changed, and the new version runs");
@@ -129,6 +113,45 @@ impl WorldRegistry {
                 "conversations of the world's earlier version may stay open until they time out");
         }
         Ok(())
+    }
+
+    /// Applies this server's settings to the world in `reading`, and checks that it can take the place of `running`, which
+    /// is one of the `entries`.
+    fn admit_successor(
+        &self,
+        reading: &WorldReading,
+        running: &RegistryEntry,
+        entries: &[RegistryEntry],
+    ) -> anyhow::Result<Arc<World>> {
+        let file = self.admit(reading)?;
+        admission::check_replaces(&file, running.catalogue.file())
+            .map_err(|fixed| anyhow!("{fixed}: undo that change, or restart the server"))?;
+        admission::check_startable(&file)?;
+        check_new_inboxes(&file, entries)?;
+        Ok(file)
+    }
+}
+
+impl RegistryEntry {
+    /// Records the `outcome` of reloading the files that had these `stamps`.
+    fn note_reload(&mut self, stamps: watched::FileStamps, outcome: anyhow::Result<()>) {
+        let error = outcome.err();
+        // If the store or the bus is away, the same files are tried again at the next check.
+        let cause = error
+            .as_ref()
+            .and_then(anyhow::Error::downcast_ref::<PortError>);
+        if !cause.is_some_and(PortError::is_retryable) {
+            self.seen_stamps = stamps;
+        }
+
+        let problem = error.map(|error| format!("{error:#}"));
+        if problem != self.file.problem
+            && let Some(problem) = &problem
+        {
+            tracing::warn!(world.name = %self.name(),
+                "the world's file has changed but can't be used, so its earlier version keeps running: {problem}");
+        }
+        self.file.problem = problem;
     }
 }
 
