@@ -43,10 +43,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
         .map(Path::new)
         .and_then(|path| path.file_name()?.to_str());
     let slug = Slug::new(stem.unwrap_or(name));
-    let mut stored_names: BTreeSet<Slug> = store.worlds().await?.into_iter().collect();
-    for role in store.roles(ROLES_MAX).await? {
-        stored_names.extend(role.report.worlds);
-    }
+    let stored_names = stored_world_names(store).await?;
 
     if let Ok(slug) = &slug {
         if let Ok(world) = parlor_world_files::load(&format!("{slug}.toml"))
@@ -65,15 +62,31 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     if load_result.is_ok() || Path::new(name).is_file() {
         return load_result.map(from_loaded);
     }
+    let word = slug.as_ref().map_or(name, Slug::as_str);
+    let help = suggest_world(word, &stored_names);
+    bail!("there is no world '{name}' ({help}): if it has never run, give its file")
+}
+
+/// The worlds for which the store has data, or for which a role has reported.
+async fn stored_world_names<S: Inspection + Presence + ?Sized>(
+    store: &S,
+) -> anyhow::Result<BTreeSet<Slug>> {
+    let mut names: BTreeSet<Slug> = store.worlds().await?.into_iter().collect();
+    for role in store.roles(ROLES_MAX).await? {
+        names.extend(role.report.worlds);
+    }
+    Ok(names)
+}
+
+/// Says which of the stored and the bundled worlds may have been meant by `word`.
+fn suggest_world(word: &str, stored_names: &BTreeSet<Slug>) -> String {
     let bundled = parlor_world_files::bundled_names().into_iter();
     let names: BTreeSet<_> = stored_names
         .iter()
         .map(Slug::as_str)
         .chain(bundled)
         .collect();
-    let word = slug.as_ref().map_or(name, Slug::as_str);
-    let help = suggest(word, "there are", names.iter().copied()).unwrap_or_default();
-    bail!("there is no world '{name}' ({help}): if it has never run, give its file")
+    suggest(word, "there are", names.iter().copied()).unwrap_or_default()
 }
 
 fn from_loaded(world: Arc<World>) -> KnownWorld {

@@ -52,6 +52,7 @@ fn main() -> ExitCode {
     })
 }
 
+/// Parses the command line, runs the command on a new runtime, and returns the process's exit code.
 fn run_command_line(words: Vec<OsString>) -> ExitCode {
     let cli = match spelling::read(words) {
         Ok(cli) => cli,
@@ -85,6 +86,11 @@ fn run_command_line(words: Vec<OsString>) -> ExitCode {
     telemetry::traces::close();
     runtime.shutdown_background();
 
+    exit_code_of(result)
+}
+
+/// Prints a command's error, if it has one. The code is 1 if the command has found problems, and 2 if it has failed.
+fn exit_code_of(result: anyhow::Result<ExitStatus>) -> ExitCode {
     match result {
         Ok(ExitStatus::Success) => ExitCode::SUCCESS,
         Ok(ExitStatus::FoundProblems) => ExitCode::from(1),
@@ -97,6 +103,7 @@ fn run_command_line(words: Vec<OsString>) -> ExitCode {
     }
 }
 
+/// Calls the command's own function.
 async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
     let flags = &cli.settings;
     // Only the commands that call this write a log. `top` must not, because the log would garble
@@ -106,7 +113,8 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
 
     match cli.command {
         Command::Up(args) => {
-            let config = server_config(flags, false)?;
+            let is_verbose = false;
+            let config = server_config(flags, is_verbose)?;
             parlor_lesson::attend(Some(config.settings.listen));
             let result = if args.split {
                 version::note_quick_build();

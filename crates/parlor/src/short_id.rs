@@ -33,23 +33,30 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
             refuse_talk(store, id).await?;
         }
     } else if could_be_id(text) {
-        let mut after = None;
-        for _ in 0..SEARCHED_MAX / READ_AT_ONCE as usize {
-            let page = store
-                .conversations(&ConversationFilter::default(), after, READ_AT_ONCE)
-                .await?;
-            candidates.extend(
-                page.items
-                    .into_iter()
-                    .filter(|conversation| has_prefix(conversation.id, text)),
-            );
-            after = page.next;
-            if after.is_none() {
-                break;
-            }
-        }
+        candidates = search_by_prefix(store, text).await?;
     }
     single_match(text, candidates)
+}
+
+/// The conversations whose id begins with `prefix`, newest first. Only the latest [`SEARCHED_MAX`] are searched.
+async fn search_by_prefix(store: &dyn Store, prefix: &str) -> anyhow::Result<Vec<Conversation>> {
+    let mut matches = Vec::new();
+    let mut after = None;
+    for _ in 0..SEARCHED_MAX / READ_AT_ONCE as usize {
+        let page = store
+            .conversations(&ConversationFilter::default(), after, READ_AT_ONCE)
+            .await?;
+        matches.extend(
+            page.items
+                .into_iter()
+                .filter(|conversation| has_prefix(conversation.id, prefix)),
+        );
+        after = page.next;
+        if after.is_none() {
+            break;
+        }
+    }
+    Ok(matches)
 }
 
 /// Fails if the id is that of a person's chat or room, and says where to find what the commands show of conversations.

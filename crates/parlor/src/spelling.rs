@@ -103,12 +103,7 @@ fn command_of(words: &[OsString]) -> Command {
 fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
     if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand) {
         // "parlor import" is a part of "parlor card import", and not a slip for "parlor export".
-        let command = command_of(words);
-        let nested_commands: Vec<_> = command
-            .get_subcommands()
-            .filter(|outer| outer.find_subcommand(typed).is_some())
-            .map(|outer| format!("{} {typed}", outer.get_name()))
-            .collect();
+        let nested_commands = nested_commands_named(typed, &command_of(words));
         if !nested_commands.is_empty() {
             error.insert(
                 ContextKind::SuggestedSubcommand,
@@ -119,31 +114,43 @@ fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
 
     if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand)
         && error.get(ContextKind::SuggestedSubcommand).is_none()
+        && let Some(hint) = similar_command_hint(typed, words)
     {
-        let typed_index = words
-            .iter()
-            .position(|word| word == typed.as_str())
-            .unwrap_or(words.len());
-        let command = command_of(&words[..typed_index]);
-        let names: Vec<_> = command.get_subcommands().map(Command::get_name).collect();
-
-        let one_letter_hint = names
-            .iter()
-            .find(|name| {
-                let letters = name.bytes().zip(typed.bytes());
-                name.len() == typed.len() && letters.filter(|(a, b)| a != b).count() == 1
-            })
-            .map(|name| format!("did you mean '{name}'?"));
-        if let Some(hint) =
-            one_letter_hint.or_else(|| suggest(typed, "the commands", names.iter().copied()))
-        {
-            error.insert(
-                ContextKind::Suggested,
-                ContextValue::StyledStrs(vec![hint.into()]),
-            );
-        }
+        error.insert(
+            ContextKind::Suggested,
+            ContextValue::StyledStrs(vec![hint.into()]),
+        );
     }
     error
+}
+
+/// The subcommands of `command`'s subcommands that are called `typed`, each with both words.
+fn nested_commands_named(typed: &str, command: &Command) -> Vec<String> {
+    command
+        .get_subcommands()
+        .filter(|outer| outer.find_subcommand(typed).is_some())
+        .map(|outer| format!("{} {typed}", outer.get_name()))
+        .collect()
+}
+
+/// A hint at the command that `typed`, which is one of the `words`, may have been meant as. One that differs in a single
+/// letter is preferred.
+fn similar_command_hint(typed: &str, words: &[OsString]) -> Option<String> {
+    let typed_index = words
+        .iter()
+        .position(|word| word == typed)
+        .unwrap_or(words.len());
+    let command = command_of(&words[..typed_index]);
+    let names: Vec<_> = command.get_subcommands().map(Command::get_name).collect();
+
+    let differs_in_one_letter = |name: &str| {
+        let letters = name.bytes().zip(typed.bytes());
+        name.len() == typed.len() && letters.filter(|(a, b)| a != b).count() == 1
+    };
+    match names.iter().find(|name| differs_in_one_letter(name)) {
+        Some(name) => Some(format!("did you mean '{name}'?")),
+        None => suggest(typed, "the commands", names.iter().copied()),
+    }
 }
 
 #[cfg(test)]

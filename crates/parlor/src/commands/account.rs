@@ -110,6 +110,7 @@ pub(crate) struct AccountCreateArgs {
     json: bool,
 }
 
+/// Opens the store with the access that the subcommand needs, and runs that.
 pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Result<ExitStatus> {
     let cache = resolve::cache(&config.settings, &DataCache::default())?;
     let access = match command {
@@ -139,6 +140,7 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
     result.map(|()| ExitStatus::Success)
 }
 
+/// Creates an account with the password on standard input, and prints it.
 async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()> {
     let username = Username::new(&args.username)?;
     let name = args.name.unwrap_or_else(|| username.to_string());
@@ -231,6 +233,7 @@ fn read_password(username: &Username) -> anyhow::Result<String> {
     }
 }
 
+/// Prints every account, with the bytes that it stores.
 async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     let terminal = Terminal::stdout();
     let mut after: Option<Username> = None;
@@ -301,6 +304,7 @@ async fn change_password(store: &dyn Store, username: &str) -> anyhow::Result<()
     ))
 }
 
+/// Suspends an account, or with `undo` lifts its suspension.
 async fn suspend(store: &dyn Store, username: &str, undo: bool) -> anyhow::Result<()> {
     let Account {
         id,
@@ -362,6 +366,7 @@ async fn find_account(store: &dyn Store, username: &str) -> anyhow::Result<Accou
     Ok(account)
 }
 
+/// One line of the list of accounts. `stored_bytes` is left out if it is `None`.
 fn account_line(account: &Account, stored_bytes: Option<u64>, terminal: Terminal) -> String {
     let last_login = account.last_login_at.map_or_else(
         || "never came".to_owned(),

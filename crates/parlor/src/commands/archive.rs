@@ -106,6 +106,7 @@ impl HistoryQueue {
     }
 }
 
+/// Moves each month that ended before `day` into a file of its own in `dir`, the oldest first.
 async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Result<()> {
     let now = SystemClock.now();
     ensure!(

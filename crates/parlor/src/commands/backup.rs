@@ -125,7 +125,6 @@ async fn back_up_sqlite(options: SqliteOptions, destination: &Path) -> anyhow::R
 pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Result<ExitStatus> {
     store_note::check(config)?;
     let file = args.file.as_deref();
-    let replace = args.replace;
     let named_worlds = args
         .worlds
         .iter()
@@ -135,24 +134,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
         bail!("there is no file '{}'", file.display());
     }
 
-    // Lock the data directory, so that no server uses the store meanwhile. A restore into
-    // PostgreSQL without --replace needs no lock: its target is empty, so it is not the store of
-    // this directory's server.
-    let needs_no_lock = file.is_some() && !replace && resolve::sqlite(&config.settings)?.is_none();
-    let _lock = if needs_no_lock {
-        None
-    } else {
-        // The lock's own advice to use another data directory would not make a restore safe.
-        wiring::lock(&config.settings).map_err(|error| match error.downcast() {
-            Ok(wiring::DataDirInUse(dir)) => {
-                anyhow!(
-                    "a server uses the data directory '{}': stop it first",
-                    dir.display()
-                )
-            }
-            Err(other) => other,
-        })?
-    };
+    let _lock = lock_for_restore(config, &args)?;
 
     let data_dir = &config.settings.data_dir;
     let mut staged_files = None;
@@ -160,6 +142,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
         staged_files = restore::run(&config.settings, file, &args).await?;
     }
 
+    // The store is in place. Now find the worlds' files, and resume their conversations.
     let store = open_store(config).await?;
     // The backup may come from before a key was revoked.
     trust_only_own_key(&*store, data_dir).await?;
@@ -178,14 +161,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     }
 
     if args.worlds.is_empty() {
-        for name in store.worlds().await? {
-            let loaded = match whereabouts::file_of(data_dir, &name, outlines.get(&name)) {
-                Some(file) => parlor_world_files::load(&file.to_string_lossy()),
-                None => parlor_world_files::load_bundled(name.as_str()),
-            };
-            // A world that can't be loaded is skipped here; `report_other_worlds` mentions its active conversations.
-            worlds.extend(loaded.ok());
-        }
+        worlds = load_stored_worlds(&*store, data_dir, &outlines).await?;
     }
     let worlds = config.settings.bus_prefix.on(worlds);
 
@@ -203,6 +179,45 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     }
     store.close().await;
     Ok(ExitStatus::Success)
+}
+
+/// Locks the data directory, so that no server uses the store during a restore. A restore into PostgreSQL without
+/// `--replace` needs no lock: its target is empty, so it is not the store of this directory's server.
+fn lock_for_restore(config: &Config, args: &RestoreArgs) -> anyhow::Result<Option<File>> {
+    let needs_no_lock =
+        args.file.is_some() && !args.replace && resolve::sqlite(&config.settings)?.is_none();
+    if needs_no_lock {
+        return Ok(None);
+    }
+
+    // The lock's own advice to use another data directory would not make a restore safe.
+    wiring::lock(&config.settings).map_err(|error| match error.downcast() {
+        Ok(wiring::DataDirInUse(dir)) => {
+            anyhow!(
+                "a server uses the data directory '{}': stop it first",
+                dir.display()
+            )
+        }
+        Err(other) => other,
+    })
+}
+
+/// Loads the worlds for which the store has data, from their files or else as bundled worlds. One that can't be loaded is
+/// skipped; `report_other_worlds` mentions its active conversations.
+async fn load_stored_worlds(
+    store: &dyn Store,
+    data_dir: &Path,
+    outlines: &BTreeMap<Slug, WorldOutline>,
+) -> anyhow::Result<Vec<Arc<World>>> {
+    let mut worlds = Vec::new();
+    for name in store.worlds().await? {
+        let loaded = match whereabouts::file_of(data_dir, &name, outlines.get(&name)) {
+            Some(file) => parlor_world_files::load(&file.to_string_lossy()),
+            None => parlor_world_files::load_bundled(name.as_str()),
+        };
+        worlds.extend(loaded.ok());
+    }
+    Ok(worlds)
 }
 
 /// Reports active conversations in worlds that were not named.

@@ -49,6 +49,7 @@ enum BondsFormat {
     Graphml,
 }
 
+/// Prints a world's bonds in the requested format. Remarks go to standard error, so that the output can be piped.
 pub(crate) async fn run(config: &Config, args: BondsArgs) -> anyhow::Result<ExitStatus> {
     let store = read_store(config).await?;
     if !store.keeps_lines() {

@@ -7,6 +7,8 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::plural;
 use parlor_dialect::registry;
+use parlor_model::files::file_problem::FileProblem;
+use parlor_ports::store::Store;
 use parlor_server::flags::SettingsArgs;
 use parlor_server::process::models;
 use parlor_world::World;
@@ -23,63 +25,100 @@ pub(crate) async fn run(
     let store = stored::open(flags, against_store).await?;
     let mut all_problems = Vec::new();
     for name in names {
-        let mut proof = Vec::new();
-        let mut consequence_count = 0;
-        let problems = if parlor_studies::is_experiment(name) {
-            parlor_studies::problems(name)?
-        } else {
-            match parlor_world_files::reviewed(name)? {
-                Ok((world, mut review)) => {
-                    let hides_solution = world.plot.hides_solution() && !shows_solution;
-                    if hides_solution {
-                        review.hide_solution("--solution prints the details, which give it away");
-                    }
-                    print_remarks(name, &world, &review);
-                    if let Some(store) = &store {
-                        let verdict =
-                            stored::compare(name, &world, &**store, !hides_solution).await?;
-                        review.flaws.extend(verdict.refusal);
-                        consequence_count = verdict.consequences;
-                    }
-                    proof = proof_lines(name, &review);
-                    review.flaws
-                }
-                Err(problems) => problems.0,
-            }
-        };
-
-        if problems.is_empty() && !json {
-            say(&match consequence_count {
-                0 => format!("{name}: good"),
-                count => format!(
-                    "{name}: valid, with {count} warning{} about what people have in it",
-                    plural(count)
-                ),
-            })?;
-            proof.iter().try_for_each(|line| say(line))?;
+        let checked = check_file(name, store.as_deref(), shows_solution).await?;
+        if checked.problems.is_empty() && !json {
+            checked.print_success(name)?;
         }
-        all_problems.extend(problems);
+        all_problems.extend(checked.problems);
     }
 
     if let Some(store) = store {
         store.close().await;
     }
+    print_problems(&all_problems, json)?;
+    Ok(ExitStatus::success_if(all_problems.is_empty()))
+}
 
-    if json {
-        say(&serde_json::to_string_pretty(&all_problems)?)?;
-    } else {
-        for problem in &all_problems {
-            eprintln!("{problem}");
-        }
-        if !all_problems.is_empty() {
-            eprintln!(
-                "{} problem{}",
-                all_problems.len(),
-                plural(all_problems.len())
-            );
+/// What the check of one file has found.
+#[derive(Default)]
+struct FileCheckResult {
+    problems: Vec<FileProblem>,
+    /// The lines that say what has been proved about the world's plot.
+    proof: Vec<String>,
+    /// How many warnings were printed about what people have in the world.
+    consequence_count: usize,
+}
+
+impl FileCheckResult {
+    fn of_problems(problems: Vec<FileProblem>) -> Self {
+        Self {
+            problems,
+            ..Self::default()
         }
     }
-    Ok(ExitStatus::success_if(all_problems.is_empty()))
+
+    /// Says that the file `name` has no problems.
+    fn print_success(&self, name: &str) -> anyhow::Result<()> {
+        say(&match self.consequence_count {
+            0 => format!("{name}: good"),
+            count => format!(
+                "{name}: valid, with {count} warning{} about what people have in it",
+                plural(count)
+            ),
+        })?;
+        self.proof.iter().try_for_each(|line| say(line))
+    }
+}
+
+/// Checks an experiment or a world, and prints its warnings. A valid world is also compared with the `store`, if any.
+async fn check_file(
+    name: &str,
+    store: Option<&dyn Store>,
+    shows_solution: bool,
+) -> anyhow::Result<FileCheckResult> {
+    if parlor_studies::is_experiment(name) {
+        return Ok(FileCheckResult::of_problems(parlor_studies::problems(
+            name,
+        )?));
+    }
+    let (world, mut review) = match parlor_world_files::reviewed(name)? {
+        Ok(reviewed) => reviewed,
+        Err(problems) => return Ok(FileCheckResult::of_problems(problems.0)),
+    };
+
+    let hides_solution = world.plot.hides_solution() && !shows_solution;
+    if hides_solution {
+        review.hide_solution("--solution prints the details, which give it away");
+    }
+    print_remarks(name, &world, &review);
+
+    let mut consequence_count = 0;
+    if let Some(store) = store {
+        let quotes_facts = !hides_solution;
+        let verdict = stored::compare(name, &world, store, quotes_facts).await?;
+        review.flaws.extend(verdict.refusal);
+        consequence_count = verdict.consequences;
+    }
+    Ok(FileCheckResult {
+        proof: proof_lines(name, &review),
+        problems: review.flaws,
+        consequence_count,
+    })
+}
+
+/// Prints problems as JSON on standard output, or as text with their number on standard error.
+fn print_problems(problems: &[FileProblem], as_json: bool) -> anyhow::Result<()> {
+    if as_json {
+        return say(&serde_json::to_string_pretty(problems)?);
+    }
+
+    for problem in problems {
+        eprintln!("{problem}");
+    }
+    if !problems.is_empty() {
+        eprintln!("{} problem{}", problems.len(), plural(problems.len()));
+    }
+    Ok(())
 }
 
 fn print_remarks(name: &str, world: &World, review: &PlotReview) {

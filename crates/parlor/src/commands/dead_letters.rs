@@ -15,6 +15,7 @@ use parlor_world::World;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+/// Runs a subcommand on the dead letters of the named world, or else of the one that is running.
 pub(crate) async fn run(config: &Config, command: DeadLetters) -> anyhow::Result<ExitStatus> {
     let world_name = match &command {
         DeadLetters::List { which, .. } => &which.world,

@@ -22,7 +22,7 @@ use parlor_ports::bus::{Bus, InboxStatus, Ownership};
 use parlor_ports::recall::Recall;
 use parlor_ports::server::ServerReport;
 use parlor_ports::store::{OutboxStore, Store, StoreIdentity};
-use parlor_server::config::Config;
+use parlor_server::config::{Config, Settings};
 use parlor_server::flags::ServerArgs;
 use parlor_server::process::{resolve, store_note};
 use parlor_world::{InboxKind, World};
@@ -132,6 +132,7 @@ pub(crate) async fn run(
         return report(&findings, args.json);
     }
 
+    // If the server uses another store than these settings name, the remaining checks would mislead.
     if gateway.ok
         && let Some(finding) = disk::foreign_store(&config.settings, url)
     {
@@ -151,38 +152,19 @@ pub(crate) async fn run(
     };
     let worlds = config.settings.bus_prefix.on(worlds);
 
-    let mut usable_store = None;
-    match store {
+    let usable_store = match store {
         Ok(store) => {
-            let store_checks = store_findings(&*store, &worlds).await;
-            // A failure of one of these three checks doesn't keep the store from being read.
-            let is_store_usable = store_checks
-                .iter()
-                .all(|f| f.ok || ["outbox", "words", SERVER].contains(&f.check));
-            findings.extend(store_checks);
-            findings.extend(bus_findings(config, &store, clock.clone(), &worlds).await);
-            if is_store_usable {
-                findings.extend(storage::findings(&*store, clock.now()).await);
-                let data_dir = &config.settings.data_dir;
-                findings.extend(
-                    world_files::findings(&*store, data_dir, &worlds, url, clock.now()).await,
-                );
-                findings.extend(webhooks::findings(&*store, clock.now()).await);
-                findings.extend(people::issuer(config, &*store).await);
-                match roles::RunningRoles::read(&*store, clock.now()).await {
-                    Ok(roles) => usable_store = Some((store, roles)),
-                    Err(finding) => findings.push(finding),
-                }
-            }
+            let roles =
+                examine_store_and_bus(config, &store, &clock, &worlds, url, &mut findings).await;
+            roles.map(|roles| (store, roles))
         }
         Err(error) => {
-            findings.push(Finding::bad(
-            "store",
-            format!("{error:#}"),
-            "start the database, or check --store (the user, the password, the database's name)"));
+            let remedy = "start the database, or check --store (the user, the password, the database's name)";
+            findings.push(Finding::bad("store", format!("{error:#}"), remedy));
             findings.extend(broker_finding_without_store(config).await);
+            None
         }
-    }
+    };
 
     let roles = usable_store.as_ref().map(|(_, roles)| roles);
     findings.extend(models::findings(config, &worlds, roles).await);
@@ -197,16 +179,63 @@ pub(crate) async fn run(
         && store.is_shared()
         && (roles.up().next().is_some() || !may_hide_roles)
     {
-        for world in &worlds {
-            if config.settings.has_broker() {
-                findings.extend(roles::routing(roles, world));
-            }
-            findings.push(roles::finding(roles, world, &config.settings));
-        }
+        findings.extend(role_findings(roles, &worlds, &config.settings));
     }
 
     findings.extend(people::findings(config, usable_store, &worlds, args, url, clock.now()).await);
     report(&findings, args.json)
+}
+
+/// Adds the findings about the store and the bus, and about the store's contents if it can be read. Returns the running
+/// roles that it lists, or `None` if it can't be read.
+async fn examine_store_and_bus(
+    config: &Config,
+    store: &Arc<dyn Store>,
+    clock: &Arc<dyn Clock>,
+    worlds: &[Arc<World>],
+    url: &str,
+    findings: &mut Vec<Finding>,
+) -> Option<roles::RunningRoles> {
+    let store_checks = store_findings(&**store, worlds).await;
+    // A failure of one of these three checks doesn't keep the store from being read.
+    let is_store_usable = store_checks
+        .iter()
+        .all(|finding| finding.ok || ["outbox", "words", SERVER].contains(&finding.check));
+    findings.extend(store_checks);
+    findings.extend(bus_findings(config, store, clock.clone(), worlds).await);
+    if !is_store_usable {
+        return None;
+    }
+
+    let store = &**store;
+    let data_dir = &config.settings.data_dir;
+    findings.extend(storage::findings(store, clock.now()).await);
+    findings.extend(world_files::findings(store, data_dir, worlds, url, clock.now()).await);
+    findings.extend(webhooks::findings(store, clock.now()).await);
+    findings.extend(people::issuer(config, store).await);
+    match roles::RunningRoles::read(store, clock.now()).await {
+        Ok(roles) => Some(roles),
+        Err(finding) => {
+            findings.push(finding);
+            None
+        }
+    }
+}
+
+/// For each world, whether the roles that it needs are running, and with a broker whether they agree on its routing.
+fn role_findings(
+    running_roles: &roles::RunningRoles,
+    worlds: &[Arc<World>],
+    settings: &Settings,
+) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for world in worlds {
+        if settings.has_broker() {
+            findings.extend(roles::routing(running_roles, world));
+        }
+        findings.push(roles::finding(running_roles, world, settings));
+    }
+    findings
 }
 
 /// The worlds to examine when none is named: those that run, or else those in the store, or else the default one.
@@ -306,6 +335,7 @@ fn reachable_findings(
     findings
 }
 
+/// Checks that the store answers and is migrated, and then its outbox and its index of words.
 async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding> {
     if let Err(error) = store.ping().await {
         let remedy = if error.is_disk_full() {
@@ -396,6 +426,7 @@ async fn broker_finding_without_store(config: &Config) -> Option<Finding> {
     )
 }
 
+/// Checks that the bus answers, and for each world its owner, its inboxes and its dead letters.
 async fn bus_findings(
     config: &Config,
     store: &Arc<dyn Store>,
@@ -411,24 +442,7 @@ async fn bus_findings(
     };
 
     if !bus.capabilities().shared {
-        let detail = "embedded: it lives in the server's process, see gateway";
-        let mut findings = vec![Finding::good("bus", detail)];
-        let is_store_migrated = store
-            .pending_migrations()
-            .await
-            .is_ok_and(|pending| pending.is_empty());
-        if !is_store_migrated {
-            findings.push(Finding::undecided(
-                "letters",
-                "whether there are dead letters",
-                "the store can't be used",
-            ));
-            return findings;
-        }
-        for world in worlds {
-            findings.push(dead_letter_finding(&*bus, world).await);
-        }
-        return findings;
+        return embedded_bus_findings(&*bus, &**store, worlds).await;
     }
 
     let mut findings = match bus.ping().await {
@@ -461,6 +475,33 @@ async fn bus_findings(
     findings
 }
 
+/// The findings about the built-in bus. It keeps its dead letters in the store, and only those can be checked from here.
+async fn embedded_bus_findings(
+    bus: &dyn Bus,
+    store: &dyn Store,
+    worlds: &[Arc<World>],
+) -> Vec<Finding> {
+    let detail = "embedded: it lives in the server's process, see gateway";
+    let mut findings = vec![Finding::good("bus", detail)];
+    let is_store_migrated = store
+        .pending_migrations()
+        .await
+        .is_ok_and(|pending| pending.is_empty());
+    if !is_store_migrated {
+        findings.push(Finding::undecided(
+            "letters",
+            "whether there are dead letters",
+            "the store can't be used",
+        ));
+        return findings;
+    }
+
+    for world in worlds {
+        findings.push(dead_letter_finding(bus, world).await);
+    }
+    findings
+}
+
 /// Checks that the world's queues belong to this store. Returns `None` for an in-memory store,
 /// because this process can't see the server's.
 async fn owner_finding(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Finding> {
@@ -489,6 +530,7 @@ async fn owner_finding(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> O
     })
 }
 
+/// Checks that a world has no dead letters. At most [`DEAD_LETTERS_MAX`] are counted.
 async fn dead_letter_finding(bus: &dyn Bus, world: &World) -> Finding {
     // This tells the bus the name of the world's dead-letter queue, without creating anything.
     let mut topology = world.topology();
@@ -530,6 +572,7 @@ async fn dead_letter_finding(bus: &dyn Bus, world: &World) -> Finding {
     )
 }
 
+/// Two findings about a world's inboxes: whether all are declared, and whether each has a consumer.
 async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
     let names: Vec<_> = world
         .topology()

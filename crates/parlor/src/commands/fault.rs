@@ -44,6 +44,7 @@ struct FaultLine {
     seconds_ahead: Option<u64>,
 }
 
+/// Sends the server the request that the arguments stand for, and prints the faults from its answer.
 pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let client = direct_client(ANSWER_WITHIN)?;
     let faults_url = format!("{}/api/faults", url.trim_end_matches('/'));
@@ -79,7 +80,14 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
 
     let mut lines = Vec::<FaultLine>::deserialize(&answer["items"])?;
     // After a change, only the faults that are on or scheduled are listed.
-    lines.retain(|line| words.is_empty() || line.seconds_left.or(line.seconds_ahead).is_some());
+    let is_listing = words.is_empty();
+    lines.retain(|line| is_listing || line.seconds_left.or(line.seconds_ahead).is_some());
+    print_faults(&lines)?;
+    Ok(ExitStatus::Success)
+}
+
+/// Prints each fault with its state: on, scheduled or off.
+fn print_faults(lines: &[FaultLine]) -> anyhow::Result<()> {
     if lines.is_empty() {
         say("all faults are off")?;
     }
@@ -94,7 +102,7 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
             line.kind, line.about
         )))?;
     }
-    Ok(ExitStatus::Success)
+    Ok(())
 }
 
 fn fault_url(faults_url: &str, name: &str) -> anyhow::Result<String> {

@@ -63,14 +63,10 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let producer = Arc::new(parlor_server::process::schedule::producer(&world)?);
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
 
-    let year = SystemClock.now().year();
-    let first_day = args
-        .from
-        .or(NaiveDate::from_ymd_opt(year, 1, 1))
-        .context("the first day of this year is not a valid date: give --from")?;
-    let start = first_day.and_time(chrono::NaiveTime::MIN).and_utc();
+    let start = start_time(args.from)?;
     let clock = Arc::new(ManualClock::new(start));
 
+    // The simulation gets a new store, which is deleted afterwards unless `--keep` names its file.
     if let Some(file) = &args.keep {
         parlor_os::files::check_name(file)?;
     }
@@ -87,8 +83,10 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
         ..config.settings.clone()
     };
     let store = resolve::store(&settings, clock.clone()).await?;
-    wiring::migrate(&*store, false).await?;
+    let no_migrate = false;
+    wiring::migrate(&*store, no_migrate).await?;
 
+    // The same role as on a server runs the schedule, with the simulated clock.
     let end = start + Days::new(u64::from(args.days));
     let rules = producer.generator().rules();
     let people = SimulatedPeople::sign_up(&*store, &world, rules, seed, args.people, start).await?;
@@ -117,6 +115,15 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
         report.print()?;
     }
     Ok(ExitStatus::Success)
+}
+
+/// When the simulation begins: at midnight UTC on the day `from`, or else on the first day of this year.
+fn start_time(from: Option<NaiveDate>) -> anyhow::Result<DateTime<Utc>> {
+    let year = SystemClock.now().year();
+    let first_day = from
+        .or(NaiveDate::from_ymd_opt(year, 1, 1))
+        .context("the first day of this year is not a valid date: give --from")?;
+    Ok(first_day.and_time(chrono::NaiveTime::MIN).and_utc())
 }
 
 /// A temporary directory, deleted on drop.

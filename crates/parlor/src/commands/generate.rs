@@ -114,18 +114,9 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     }
 
     let run = if args.resume {
-        store
-            .runs(&world.name, 1)
-            .await?
-            .pop()
-            .with_context(|| format!("world '{}' has no run to resume", world.name))?
+        run_to_resume(&*store, &world).await?
     } else {
-        if let Some(source) = &source {
-            producer
-                .refresh_pool(&*store, &**source, new_run.at)
-                .await?;
-        }
-        store.begin_run(&new_run).await?
+        begin_run(&*store, &producer, source.as_deref(), &new_run).await?
     };
     let finished_run = if run.status == RunStatus::Done {
         run
@@ -138,6 +129,25 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     meter.close().await;
     store.close().await;
     Ok(ExitStatus::Success)
+}
+
+/// The latest run of a world. Fails if it has none.
+async fn run_to_resume(store: &dyn Store, world: &World) -> anyhow::Result<GenerationRun> {
+    let latest_run = store.runs(&world.name, 1).await?.pop();
+    latest_run.with_context(|| format!("world '{}' has no run to resume", world.name))
+}
+
+/// Refreshes the pool of topics from `source`, if there is one, and stores the new run.
+async fn begin_run(
+    store: &dyn Store,
+    producer: &Producer,
+    source: Option<&dyn TopicSource>,
+    new_run: &NewCompanionRun,
+) -> anyhow::Result<GenerationRun> {
+    if let Some(source) = source {
+        producer.refresh_pool(store, source, new_run.at).await?;
+    }
+    Ok(store.begin_run(new_run).await?)
 }
 
 /// The language models that write the conversations, if the world has such a dialect.
@@ -163,6 +173,7 @@ struct SingleAccount {
 }
 
 impl SingleAccount {
+    /// Looks up the account that `--account` names, and its companion that `--runaway` names by name or id.
     async fn from_args(
         store: &dyn Store,
         world: &World,
@@ -240,7 +251,7 @@ async fn default_workers(store: &dyn Store, clock: &dyn Clock) -> anyhow::Result
     })
 }
 
-/// Decides every batch without beginning the run.
+/// Decides every batch without beginning the run. Returns the run as it would be, with its totals.
 async fn dry_run(
     store: &dyn Store,
     producer: &Producer,
@@ -248,21 +259,7 @@ async fn dry_run(
     new_run: NewCompanionRun,
 ) -> anyhow::Result<GenerationRun> {
     let world = producer.world();
-    let last_run = store.runs(&world.name, 1).await?.pop();
-    let ordinal = last_run.map_or(0, |run| run.ordinal) + 1;
-    let run = GenerationRun {
-        id: new_run.id(ordinal),
-        world: new_run.world.clone(),
-        ordinal,
-        seed: new_run.seed,
-        at: new_run.at,
-        due_at: None,
-        ended_at: None,
-        percent: new_run.percent,
-        status: RunStatus::Running,
-        planned: 0,
-        totals: RunTotals::default(),
-    };
+    let run = unstored_run(store, &new_run).await?;
 
     let pool = producer
         .pool_after_refresh(store, source, new_run.at)
@@ -307,6 +304,29 @@ async fn dry_run(
     })
 }
 
+/// The run that `new_run` would become if it were begun now.
+async fn unstored_run(
+    store: &dyn Store,
+    new_run: &NewCompanionRun,
+) -> anyhow::Result<GenerationRun> {
+    let last_run = store.runs(&new_run.world, 1).await?.pop();
+    let ordinal = last_run.map_or(0, |run| run.ordinal) + 1;
+    Ok(GenerationRun {
+        id: new_run.id(ordinal),
+        world: new_run.world.clone(),
+        ordinal,
+        seed: new_run.seed,
+        at: new_run.at,
+        due_at: None,
+        ended_at: None,
+        percent: new_run.percent,
+        status: RunStatus::Running,
+        planned: 0,
+        totals: RunTotals::default(),
+    })
+}
+
+/// Prints a run's totals. `verb` says what has become of its conversations, such as "written".
 fn print_summary(
     run: &GenerationRun,
     started_at: Instant,

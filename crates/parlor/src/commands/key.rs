@@ -88,6 +88,7 @@ pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<
     result.map(|()| ExitStatus::Success)
 }
 
+/// Creates a key, stores its digest, and shows the key once.
 async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
     let name = args.name;
     if name.chars().count() > KEY_NAME_CHARS_MAX || name.chars().any(char::is_control) {
@@ -158,6 +159,7 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     })
 }
 
+/// One line of the list of keys: the prefix, the worlds, whether the key is valid, its dates and its name.
 fn key_line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {
     let worlds: Vec<_> = record.worlds.iter().map(Slug::as_str).collect();
     let worlds = if record.can_sign_people_in {

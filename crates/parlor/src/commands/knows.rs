@@ -49,6 +49,7 @@ enum KnowsFormat {
     Json,
 }
 
+/// Searches a world's lines and facts for the given words, or with `--searches` lists the earlier searches.
 pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<ExitStatus> {
     let mut out = BufWriter::new(io::stdout());
     if args.searches {
@@ -117,7 +118,14 @@ async fn list_searches(store: &dyn Store, out: &mut impl Write) -> anyhow::Resul
     Ok(())
 }
 
+/// Prints who knows it, and then the lines by which it got around.
 fn print_knowledge(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
+    print_witnesses(knowledge, out)?;
+    print_line_tree(knowledge, out)
+}
+
+/// Prints each witness, with since when and from whom they know it.
+fn print_witnesses(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
     writeln!(out, "Who knows it, and since when (UTC):")?;
     for witness in &knowledge.witnesses {
         let source = match witness.heard_from.as_slice() {
@@ -133,7 +141,11 @@ fn print_knowledge(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Resul
         let name = plain(&witness.name);
         writeln!(out, "  {since}  {name}: {}", plain(&source))?;
     }
+    Ok(())
+}
 
+/// Prints the matching lines as a tree, in which gossip stands below the line that it passes on.
+fn print_line_tree(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
     writeln!(out, "\nHow it got around:")?;
     let mut children_by_cause: HashMap<Option<Uuid>, Vec<&WitnessedLineShape>> = HashMap::new();
     // The lines are reversed because the stack below reverses them again. A line whose cause is not among the results

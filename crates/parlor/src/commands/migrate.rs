@@ -5,9 +5,13 @@ use crate::running_worlds::DEFAULT_WORLD;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_model::{Clock, SystemClock};
+use parlor_ports::bus::Bus;
+use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::process::{ownership, resolve};
+use parlor_world::World;
 use std::sync::Arc;
+use std::time::Duration;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct MigrateArgs {
@@ -61,20 +65,33 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     })
     .await?;
     if bus.capabilities().shared {
-        if args.take_over {
-            resolve::waiting(wait, || ownership::take_over(&*bus, &worlds)).await?;
-        }
-        resolve::waiting(wait, || ownership::claim(&*bus, &*store, &worlds)).await?;
-        for world in &worlds {
-            let topology = world.topology();
-            resolve::waiting(wait, || bus.declare(&topology)).await?;
-            say(&format!("declared: the inboxes of {}", world.name))?;
-        }
+        declare_inboxes(&*bus, &*store, &worlds, &args, wait).await?;
     }
 
     bus.close().await;
     store.close().await;
     Ok(ExitStatus::Success)
+}
+
+/// Claims the `worlds` on a shared bus for this store, and declares their inboxes. Each request is retried for as long
+/// as `wait`.
+async fn declare_inboxes(
+    bus: &dyn Bus,
+    store: &dyn Store,
+    worlds: &[Arc<World>],
+    args: &MigrateArgs,
+    wait: Duration,
+) -> anyhow::Result<()> {
+    if args.take_over {
+        resolve::waiting(wait, || ownership::take_over(bus, worlds)).await?;
+    }
+    resolve::waiting(wait, || ownership::claim(bus, store, worlds)).await?;
+    for world in worlds {
+        let topology = world.topology();
+        resolve::waiting(wait, || bus.declare(&topology)).await?;
+        say(&format!("declared: the inboxes of {}", world.name))?;
+    }
+    Ok(())
 }
 
 fn report_migrations(state: &str, names: &[String]) -> anyhow::Result<()> {

@@ -33,6 +33,7 @@ pub(crate) struct NewArgs {
     pub(crate) draft: DraftArgs,
 }
 
+/// Writes a new world, and says what to do next. A copy or a world of cards gets a directory, and a template one file.
 pub(crate) fn run(args: &NewArgs) -> anyhow::Result<ExitStatus> {
     let name = args.name.as_deref().unwrap_or_default();
     let slug = slug_of(name)?;

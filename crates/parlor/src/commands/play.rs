@@ -61,6 +61,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     let early_end = EarlyEnd::new(args.calls);
     let models = models::for_play(config, store.clone(), &early_end)?;
     let first_lines = FirstLines::default();
+    // The bots' first posts are played on a runtime of their own, so a runtime may be needed more than once.
     let new_runtime = || {
         let runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
         anyhow::Ok(first_lines.avoid_in(runtime))
@@ -76,7 +77,8 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         recorder = Some(new_recorder);
     }
 
-    let runner = StepRunner::new(vec![runtime], store, clock.clone(), false);
+    let is_bus_durable = false;
+    let runner = StepRunner::new(vec![runtime], store, clock.clone(), is_bus_durable);
     if args.format == TranscriptFormat::Text {
         eprintln!("{} · seed {seed}", world.title);
     }

@@ -35,6 +35,7 @@ pub(crate) struct PromptArgs {
     json: bool,
 }
 
+/// Rebuilds the prompt of a conversation's line, or of its next one, fits it to the world's limits, and prints it.
 pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<ExitStatus> {
     let store = read_store(config).await?;
     let conversation = crate::short_id::conversation(&*store, &args.conversation).await?;
@@ -140,6 +141,7 @@ fn print_json(
     }))?)
 }
 
+/// Prints a heading with the line, the model and the token counts, and then the request as the model would get it.
 fn print_text(
     conversation: &Conversation,
     preview: &PromptPreview,
@@ -178,6 +180,11 @@ fn print_text(
         describe_left_out(&fitted.report)
     ))?;
 
+    print_request(fitted, terminal)
+}
+
+/// Prints the system text and each turn, under the name of its role.
+fn print_request(fitted: &FittedRequest, terminal: Terminal) -> anyhow::Result<()> {
     say(&terminal.dim("\n── system"))?;
     say(fitted.request.system.trim_end())?;
     for PromptTurn { role, text, .. } in &fitted.request.turns {

@@ -59,6 +59,7 @@ pub(crate) async fn run(config: &Config, args: ReplayArgs) -> anyhow::Result<Exi
 }
 
 impl ReplayContext<'_> {
+    /// Replays the recording up to `--until`. With `--fork` or `--resume`, the characters then go on speaking live.
     async fn replay(&self) -> anyhow::Result<()> {
         let args = self.args;
         let clock = &*self.clock;
@@ -91,9 +92,14 @@ impl ReplayContext<'_> {
             .await?;
 
         if args.fork.is_some() {
-            let seed = self.config.settings.seed;
-            let runner =
-                self.live_runner(seed.unwrap_or(self.recording.header.seed), &replayed, None)?;
+            let seed = self
+                .config
+                .settings
+                .seed
+                .unwrap_or(self.recording.header.seed);
+            // A fork is not recorded, so nobody listens for its prompts.
+            let prompt_listener = None;
+            let runner = self.live_runner(seed, &replayed, prompt_listener)?;
             player
                 .continue_playing(&runner, clock, |change| printer.print(change))
                 .await?;

@@ -7,6 +7,8 @@ use anyhow::bail;
 use clap::ValueEnum;
 use parlor_model::text::spelling::suggest;
 use parlor_server::process::one_role::RoleName;
+use parlor_world::World;
+use std::sync::Arc;
 
 /// Returns the requested role. If the name is that of a place, a character or a dialect, it is
 /// added to `args`.
@@ -29,6 +31,16 @@ pub(crate) fn resolve(args: &mut RunArgs) -> anyhow::Result<RoleName> {
         return Ok(if is_cast { RoleName::Character } else { role });
     }
 
+    resolve_member(args, name, &worlds)
+}
+
+/// Returns the role that serves the place, the character or the dialect of bots called `name`, and adds the name to
+/// `args`. Fails if the `worlds` have none of these.
+fn resolve_member(
+    args: &mut RunArgs,
+    name: String,
+    worlds: &[Arc<World>],
+) -> anyhow::Result<RoleName> {
     let is_place = worlds.iter().any(|world| world.find_place(&name).is_some());
     let is_character = worlds
         .iter()

@@ -35,19 +35,7 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
     }
     let mut listener = wiring::bind(listen).await?;
 
-    let kind = ProcessKind {
-        worlds: &args.worlds,
-        apart: true,
-        tries_usual_broker: role == RoleName::Bot,
-        sweeps: role == RoleName::Relay,
-        no_migrate: args.no_migrate,
-        ignores_people: matches!(
-            role,
-            RoleName::Character | RoleName::Place | RoleName::Bot | RoleName::Directory
-        ),
-        ..ProcessKind::default()
-    };
-    let parts = wiring::assemble(config, kind).await?;
+    let parts = wiring::assemble(config, process_kind(role, &args)).await?;
 
     // A process that serves a single place listens on that place's port, if it can.
     if role == RoleName::Place
@@ -63,20 +51,15 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
         "{name} ready on http://{}",
         listener.local_addr()?
     ))?;
-    // Only a supervised role has `until_stdin_closes`, and its supervisor prints these notices in its own banner.
-    if !args.until_stdin_closes {
-        let warning = strangers::warning(&parts.worlds(), config);
-        for notice in parts.settings.chain_notice().into_iter().chain(warning) {
-            say(&notice)?;
-        }
-    }
-
     if args.until_stdin_closes {
-        // The supervisor shows the activity of all its roles.
+        // The role is supervised. Its supervisor prints the notices, and shows the activity of all its roles.
         end_with_stdin(&lifecycle);
-    } else if !args.quiet && config.settings.log_format == LogFormat::Text {
-        let happenings = parts.runner.activity.show();
-        lifecycle.helper(print_happenings(happenings, lifecycle.shutdown.clone()));
+    } else {
+        print_notices(config, &parts)?;
+        if !args.quiet && config.settings.log_format == LogFormat::Text {
+            let happenings = parts.runner.activity.show();
+            lifecycle.helper(print_happenings(happenings, lifecycle.shutdown.clone()));
+        }
     }
 
     let mut server = Server { parts, lifecycle };
@@ -91,6 +74,31 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
     one_role::start(&mut server, role, &options, listener).await?;
     server.finish().await?;
     Ok(ExitStatus::Success)
+}
+
+/// What a process with only this role needs to have assembled.
+fn process_kind(role: RoleName, args: &RunArgs) -> ProcessKind<'_> {
+    ProcessKind {
+        worlds: &args.worlds,
+        apart: true,
+        tries_usual_broker: role == RoleName::Bot,
+        sweeps: role == RoleName::Relay,
+        no_migrate: args.no_migrate,
+        ignores_people: matches!(
+            role,
+            RoleName::Character | RoleName::Place | RoleName::Bot | RoleName::Directory
+        ),
+        ..ProcessKind::default()
+    }
+}
+
+/// Prints the notice about chains, and the warning that strangers may use the model, where they apply.
+fn print_notices(config: &Config, parts: &wiring::ServerParts) -> anyhow::Result<()> {
+    let warning = strangers::warning(&parts.worlds(), config);
+    for notice in parts.settings.chain_notice().into_iter().chain(warning) {
+        say(&notice)?;
+    }
+    Ok(())
 }
 
 /// The place that a process serves, if it serves just one.

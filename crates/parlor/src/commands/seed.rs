@@ -1,6 +1,7 @@
 //! `parlor seed`: creates people with companions, for testing. Nobody can sign in as one of them.
 
 use super::{named_account, open_or_create_store};
+use chrono::{DateTime, Utc};
 use clap::Args;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
@@ -8,6 +9,7 @@ use parlor_engine::companions::newcomers;
 use parlor_engine::settings::runaway::Runaway;
 use parlor_model::people::companion::COMPANIONS_MAX;
 use parlor_model::{AccountId, Clock, Dice, SystemClock};
+use parlor_ports::store::Store;
 use parlor_runtime::ids::random_id;
 use parlor_server::config::Config;
 use uuid::Uuid;
@@ -35,6 +37,7 @@ pub(crate) struct SeedArgs {
     coins: u32,
 }
 
+/// Gives companions to the account that `--account` names, or else creates `--users` people with companions.
 pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitStatus> {
     let world = parlor_world_files::load(&args.world)?;
     // A world whose companions could never talk is refused before anything is written.
@@ -52,12 +55,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         let household = store
             .give_companions(&world.name, account.id, &companions, now)
             .await?;
-        if args.coins > 0 {
-            let idempotency_key = format!("seed {}", random_id());
-            store
-                .pay(account.id, args.coins.into(), &idempotency_key, now)
-                .await?;
-        }
+        give_coins(&*store, account.id, args.coins.into(), now).await?;
 
         store.close().await;
         say(&format!(
@@ -94,4 +92,18 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         args.users, args.companions, world.name
     ))?;
     Ok(ExitStatus::Success)
+}
+
+/// Adds coins to an account. Each call pays again, because its idempotency key is random.
+async fn give_coins(
+    store: &dyn Store,
+    account: AccountId,
+    coins: i64,
+    now: DateTime<Utc>,
+) -> anyhow::Result<()> {
+    if coins > 0 {
+        let idempotency_key = format!("seed {}", random_id());
+        store.pay(account, coins, &idempotency_key, now).await?;
+    }
+    Ok(())
 }

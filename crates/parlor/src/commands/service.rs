@@ -43,6 +43,7 @@ struct ServiceStart {
     variables: Vec<(String, String)>,
 }
 
+/// Prints the service's file, and notes on standard error how to install it and which settings it won't have.
 pub(crate) fn run(
     config: &Config,
     flags: &SettingsArgs,
@@ -79,6 +80,7 @@ pub(crate) fn run(
     Ok(ExitStatus::Success)
 }
 
+/// How the service starts the server: its user, directory, command line and variables.
 fn service_start(
     config: &Config,
     flags: &SettingsArgs,
@@ -96,6 +98,7 @@ fn service_start(
     }
     command.extend(args.worlds.iter().cloned());
 
+    // The variables are collected by their settings' keys, and get their names at the end.
     let mut variables = vec![("data_dir", absolute_text(&settings.data_dir)?)];
     variables.extend(flags.listen.map(|listen| ("listen", listen.to_string())));
     if let Some(file) = &flags.config {

@@ -104,6 +104,7 @@ pub(super) async fn open(config: &Config, access: StoreAccess) -> anyhow::Result
         return Ok(CommandStore { store, _copy: None });
     }
 
+    // A command that only reads must not upgrade the store, so it gets a copy.
     store.close().await;
     let remedy = "back it up, and upgrade it with `parlor migrate`";
     let Some(path) = resolve::store_file(settings) else {

@@ -166,22 +166,36 @@ fn bundled_world_limits() -> Vec<WorldLimits> {
         .collect()
 }
 
-/// The table, followed by the budgets that have a limit and were used. A single world's budget is always shown.
+/// The table and the failures, followed by the budgets.
 fn report_lines(report: &UsageReport, terminal: Terminal, is_single_world: bool) -> Vec<String> {
-    let mut lines = if report.items.is_empty() {
-        vec!["no language model was asked".to_owned()]
-    } else {
-        // Without prices there is no column for money.
-        let has_cost = report.items.iter().any(|item| item.cost > 0.0);
-        let rows: Vec<_> = report.items.iter().map(usage_cells).collect();
-        let headings = if has_cost {
-            &HEADINGS[..]
-        } else {
-            &HEADINGS[..HEADINGS.len() - 1]
-        };
-        table(headings, &rows, terminal)
-    };
+    let mut lines = usage_table(report, terminal);
+    lines.extend(failure_count_lines(report, terminal));
+    lines.extend(report.latest_failures.iter().flat_map(failure_lines));
+    lines.extend(crisis_help_lines(&report.crisis_help));
+    lines.extend(budget_lines(report, terminal, is_single_world));
+    lines
+}
 
+/// A table with a row for each day, world and model.
+fn usage_table(report: &UsageReport, terminal: Terminal) -> Vec<String> {
+    if report.items.is_empty() {
+        return vec!["no language model was asked".to_owned()];
+    }
+
+    // Without prices there is no column for money.
+    let has_cost = report.items.iter().any(|item| item.cost > 0.0);
+    let rows: Vec<_> = report.items.iter().map(usage_cells).collect();
+    let headings = if has_cost {
+        &HEADINGS[..]
+    } else {
+        &HEADINGS[..HEADINGS.len() - 1]
+    };
+    table(headings, &rows, terminal)
+}
+
+/// For each row of the table with failed calls, how many there were of each kind.
+fn failure_count_lines(report: &UsageReport, terminal: Terminal) -> Vec<String> {
+    let mut lines = Vec::new();
     for item in report.items.iter().filter(|item| item.failed > 0) {
         let kinds: Vec<_> = item
             .failures
@@ -191,9 +205,12 @@ fn report_lines(report: &UsageReport, terminal: Terminal, is_single_world: bool)
         let label = format!("{} {} {}", item.day, item.world, item.model);
         lines.push(terminal.dim(&format!("failed: {label}: {}", kinds.join(", "))));
     }
-    lines.extend(report.latest_failures.iter().flat_map(failure_lines));
-    lines.extend(crisis_help_lines(&report.crisis_help));
+    lines
+}
 
+/// Today's budgets that have a limit and were used. A single world's budget is always shown.
+fn budget_lines(report: &UsageReport, terminal: Terminal, is_single_world: bool) -> Vec<String> {
+    let mut lines = Vec::new();
     let shown_budgets = report
         .budgets
         .iter()

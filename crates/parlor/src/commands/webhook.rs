@@ -65,6 +65,7 @@ pub(crate) async fn run(config: &Config, command: WebhookCommand) -> anyhow::Res
     result.map(|()| ExitStatus::Success)
 }
 
+/// Stores a webhook for one world or for all, and shows its new secret once.
 async fn add(
     store: &dyn Store,
     url: String,
@@ -76,17 +77,7 @@ async fn add(
     }
 
     let world = match world {
-        Some(name) => {
-            let known_world = known_world::find(store, &name).await?;
-            if known_world.file.is_some_and(|world| !has_talks(&world)) {
-                bail!(
-                    "webhooks report on people's talks, and nobody talks with the characters of '{}': \
-                     GET /api/events follows what those say to each other",
-                    known_world.name
-                );
-            }
-            Some(known_world.name)
-        }
+        Some(name) => Some(world_with_talks(store, &name).await?),
         None => None,
     };
 
@@ -113,6 +104,20 @@ async fn add(
     Ok(())
 }
 
+/// The name of the world that `name` stands for. Fails if its file shows that nobody can talk with its characters.
+async fn world_with_talks(store: &dyn Store, name: &str) -> anyhow::Result<Slug> {
+    let known_world = known_world::find(store, name).await?;
+    if known_world.file.is_some_and(|world| !has_talks(&world)) {
+        bail!(
+            "webhooks report on people's talks, and nobody talks with the characters of '{}': \
+             GET /api/events follows what those say to each other",
+            known_world.name
+        );
+    }
+    Ok(known_world.name)
+}
+
+/// Prints each webhook, with how many of its events are waiting or were given up.
 async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     let webhooks = store.webhooks().await?;
     if webhooks.is_empty() && !as_json {

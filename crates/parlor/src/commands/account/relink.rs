@@ -23,27 +23,19 @@ pub(crate) struct RelinkArgs {
     forget: bool,
 }
 
+/// Links the accounts of the address `--from` to the new address, or with `--forget` removes what is known of the old one.
 pub(super) async fn run(
     config: &Config,
     store: &dyn Store,
     args: RelinkArgs,
 ) -> anyhow::Result<()> {
     let from = args.from.trim_end_matches('/');
-    let known_urls: Vec<_> = store
-        .issuers()
-        .await?
-        .into_iter()
-        .map(|issuer| issuer.url)
-        .collect();
-    let is_known = known_urls.iter().any(|url| url == from);
-    if !is_known && (args.forget || !has_accounts(store, from).await?) {
-        let hint = if known_urls.is_empty() {
-            "start the server with that address once, and sign in".to_owned()
-        } else {
-            format!("the known addresses are {}", known_urls.join(", "))
-        };
-        bail!("nobody is known to have signed in through '{from}': {hint}");
-    }
+    let required_use = if args.forget {
+        IssuerUse::Listed
+    } else {
+        IssuerUse::ListedOrWithAccounts
+    };
+    check_issuer(store, from, required_use).await?;
 
     if args.forget {
         store.forget_issuer(from).await?;
@@ -52,9 +44,49 @@ pub(super) async fn run(
         ));
     }
 
-    let to = args
-        .to
-        .as_deref()
+    let to = new_address(config, args.to.as_deref(), from)?;
+
+    store.relink_issuer(from, to).await?;
+    say(&format!(
+        "tokens of {to} now open the accounts that were made through {from}. Whoever has an account under both addresses \
+         gets the older one; the other stays until you remove it. To undo this, run the same command with --forget"
+    ))
+}
+
+/// What shows that an issuer's address has been in use.
+#[derive(PartialEq, Eq)]
+enum IssuerUse {
+    /// The store lists it among the issuers.
+    Listed,
+    ListedOrWithAccounts,
+}
+
+/// Fails, with the known addresses as a hint, unless the address `from` has been in use in the `required` way.
+async fn check_issuer(store: &dyn Store, from: &str, required: IssuerUse) -> anyhow::Result<()> {
+    let issuers = store.issuers().await?;
+    let known_urls: Vec<_> = issuers.into_iter().map(|issuer| issuer.url).collect();
+    let is_listed = known_urls.iter().any(|url| url == from);
+    if is_listed
+        || (required == IssuerUse::ListedOrWithAccounts && has_accounts(store, from).await?)
+    {
+        return Ok(());
+    }
+
+    let hint = if known_urls.is_empty() {
+        "start the server with that address once, and sign in".to_owned()
+    } else {
+        format!("the known addresses are {}", known_urls.join(", "))
+    };
+    bail!("nobody is known to have signed in through '{from}': {hint}");
+}
+
+/// The issuer's new address: the `given` one, or else that in the settings. It must be a URL other than `from`.
+fn new_address<'a>(
+    config: &'a Config,
+    given: Option<&'a str>,
+    from: &str,
+) -> anyhow::Result<&'a str> {
+    let to = given
         .or(config.settings.issuer_url())
         .context("the setting 'issuer.url' is not set here: name the new address with --to")?
         .trim_end_matches('/');
@@ -66,12 +98,7 @@ pub(super) async fn run(
         to != from,
         "'{to}' is the current address: give the earlier one with --from"
     );
-
-    store.relink_issuer(from, to).await?;
-    say(&format!(
-        "tokens of {to} now open the accounts that were made through {from}. Whoever has an account under both addresses \
-         gets the older one; the other stays until you remove it. To undo this, run the same command with --forget"
-    ))
+    Ok(to)
 }
 
 /// Searches for an account of this issuer. Earlier versions of Parlor created accounts without

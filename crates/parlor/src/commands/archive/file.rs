@@ -65,6 +65,7 @@ pub(super) struct ArchiveWriter {
 }
 
 impl ArchiveWriter {
+    /// Begins an archive of `month` in `dir`, and locks that directory. The file has a temporary name until it is finished.
     pub(super) async fn create(
         store: &dyn Store,
         month: Month,

@@ -78,6 +78,7 @@ impl StoreChange {
     }
 }
 
+/// Puts the items of the archive at `path` back into the store, and says how many.
 pub(super) async fn run(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
     let mut file = ArchiveReader::open(path)?;
     let change = StoreChange::since(&file.header, store)
@@ -116,6 +117,16 @@ pub(super) async fn run(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
         tokio::time::sleep(began.elapsed()).await;
     }
 
+    report_restored(&restored, month, skipped_live_events)?;
+    warn_of_retention(store, worlds).await
+}
+
+/// Says how many items of `month` were put back, and why others were not.
+fn report_restored(
+    restored: &ItemCounts,
+    month: Month,
+    skipped_live_events: usize,
+) -> anyhow::Result<()> {
     say(&format!("{restored} of {month} were put back"))?;
     if restored.skipped > 0 {
         say(&format!(
@@ -128,7 +139,7 @@ pub(super) async fn run(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
             "{skipped_live_events} live events were left out, because the store has moved: they only repeat that these began or ended"
         ))?;
     }
-    warn_of_retention(store, worlds).await
+    Ok(())
 }
 
 async fn warn_of_retention(store: &dyn Store, worlds: BTreeSet<Slug>) -> anyhow::Result<()> {

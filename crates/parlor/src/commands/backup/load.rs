@@ -21,11 +21,9 @@ impl CheckedDump {
     /// Checks `file`, and converts it to a script in the directory `scratch`. Needs no server.
     pub(super) async fn read(file: &Path, scratch: &Path) -> anyhow::Result<Self> {
         let name = file.display();
-        let unreadable =
-            || format!("'{name}' can't be read, and must be copied again if it is incomplete");
         let listing = output_of(dump_reader(file, &["--list", "--verbose"]))
             .await
-            .with_context(unreadable)?;
+            .with_context(|| unreadable_dump(file))?;
         let contents = DumpContents::parse(&listing);
         let schema = match contents.stores()[..] {
             [schema] => schema,
@@ -36,26 +34,12 @@ impl CheckedDump {
             ),
         };
 
-        let only_migrations = [
-            "--data-only",
-            "--file=-",
-            "--schema",
-            schema,
-            "--table",
-            MIGRATIONS_TABLE,
-        ];
-        let migrations = output_of(dump_reader(file, &only_migrations))
-            .await
-            .with_context(unreadable)?;
-        let parlor_objects = OwnObjects::of(&applied_migrations(&migrations))
-            .with_context(|| format!("'{name}' can't be restored"))?;
-        if parlor_objects.is_empty() {
-            bail!("'{name}' has Parlor's tables, but not their data");
-        }
+        let parlor_objects = objects_in_dump(file, schema).await?;
         if let Some(table) = contents.table_without_data(schema, &parlor_objects) {
             bail!("'{name}' is incomplete: it lacks the data of the table {table}");
         }
 
+        // Only Parlor's objects go into the script.
         let list = ScratchFile::create(scratch.join("restoring.list"))?;
         std::fs::write(&list.path, contents.list_of(schema, &parlor_objects))?;
         let script = ScratchFile::create(scratch.join("restoring.sql"))?;
@@ -65,7 +49,7 @@ impl CheckedDump {
             .arg(&list.path)
             .arg("--file")
             .arg(&script.path);
-        run(convert).await.with_context(unreadable)?;
+        run(convert).await.with_context(|| unreadable_dump(file))?;
 
         let schema = schema.to_owned();
         Ok(Self { schema, script })
@@ -118,6 +102,33 @@ impl CheckedDump {
             }
         })
     }
+}
+
+fn unreadable_dump(file: &Path) -> String {
+    let name = file.display();
+    format!("'{name}' can't be read, and must be copied again if it is incomplete")
+}
+
+/// The objects that belong to Parlor in a dump, judging by the migrations that its `schema` lists as applied.
+async fn objects_in_dump(file: &Path, schema: &str) -> anyhow::Result<OwnObjects> {
+    let name = file.display();
+    let only_migrations = [
+        "--data-only",
+        "--file=-",
+        "--schema",
+        schema,
+        "--table",
+        MIGRATIONS_TABLE,
+    ];
+    let migrations = output_of(dump_reader(file, &only_migrations))
+        .await
+        .with_context(|| unreadable_dump(file))?;
+    let parlor_objects = OwnObjects::of(&applied_migrations(&migrations))
+        .with_context(|| format!("'{name}' can't be restored"))?;
+    if parlor_objects.is_empty() {
+        bail!("'{name}' has Parlor's tables, but not their data");
+    }
+    Ok(parlor_objects)
 }
 
 /// Statements that drop these objects. They don't cascade, so they fail if another program's object depends on one.

@@ -34,6 +34,7 @@ pub(super) fn counts(counts: Option<PeopleCounts>) -> anyhow::Result<()> {
     ))
 }
 
+/// Names the worlds whose files are in a new backup, and says what it lacks.
 pub(super) fn backed_up(
     settings: &Settings,
     packed: &PackedFiles,
@@ -82,21 +83,7 @@ pub(super) async fn restored_worlds(
     files: &BTreeMap<Slug, PathBuf>,
 ) -> anyhow::Result<()> {
     let data_dir = &settings.data_dir;
-    // Each key lists the worlds with which the server was once started, separated by spaces. Its value lists the worlds
-    // that were then opened on the page.
-    let mut starts = opened_file::read_all(data_dir);
-    let started_names: Vec<_> = starts
-        .keys()
-        .flat_map(|started| started.split(' '))
-        .collect();
-    let other_names: Vec<_> = files
-        .keys()
-        .map(Slug::as_str)
-        .filter(|name| !started_names.contains(name))
-        .collect();
-    if !other_names.is_empty() {
-        starts.insert(other_names.join(" "), Vec::new());
-    }
+    let starts = start_commands(data_dir, files);
 
     // The address of a store may hold a password, so it is not repeated.
     let store_flag = if settings.store == "sqlite" {
@@ -139,6 +126,28 @@ pub(super) async fn restored_worlds(
         }
     }
     Ok(())
+}
+
+/// The ways in which the server has been started. Each key lists the worlds of one command line, separated by spaces, and
+/// its value those that were then opened on the page. Worlds in `files` that no key lists get a command of their own.
+fn start_commands(
+    data_dir: &Path,
+    files: &BTreeMap<Slug, PathBuf>,
+) -> BTreeMap<String, Vec<String>> {
+    let mut starts = opened_file::read_all(data_dir);
+    let started_names: Vec<_> = starts
+        .keys()
+        .flat_map(|started| started.split(' '))
+        .collect();
+    let other_names: Vec<_> = files
+        .keys()
+        .map(Slug::as_str)
+        .filter(|name| !started_names.contains(name))
+        .collect();
+    if !other_names.is_empty() {
+        starts.insert(other_names.join(" "), Vec::new());
+    }
+    starts
 }
 
 /// The file to start a world with. `None` if the store has no outline of the world.

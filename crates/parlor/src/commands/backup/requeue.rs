@@ -58,7 +58,8 @@ pub(super) async fn active_conversations(
     }
 }
 
-/// The event that the conversation is waiting for: its opening, or the delivery of its last line.
+/// The event that the conversation is waiting for: its opening, or the delivery of its last line. `None` if the opening
+/// can't be rebuilt, or if that line's hearer is not in the world.
 async fn next_event(
     store: &dyn Store,
     engine: &Engine,
@@ -67,21 +68,7 @@ async fn next_event(
 ) -> anyhow::Result<Option<OutboxRow>> {
     let trace_id = root_id(store, &conversation).await?;
 
-    let mut last_line = None;
-    let mut after = MessageCursor::Start;
-    loop {
-        let page = store.messages(conversation.id, after, PAGE).await?;
-        let mut lines = page.items.into_iter();
-        last_line = lines
-            .rfind(|message| message.kind == MessageKind::Line)
-            .or(last_line);
-        match page.next {
-            Some(cursor) => after = MessageCursor::Cursor(cursor),
-            None => break,
-        }
-    }
-
-    let Some(last_line) = last_line else {
+    let Some(last_line) = last_line_of(store, &conversation).await? else {
         let opening = engine.reopen(conversation, None);
         return Ok(opening.and_then(|effects| effects.sends.into_iter().next()));
     };
@@ -101,6 +88,26 @@ async fn next_event(
         envelope: Arc::new(envelope),
         parked: true,
     }))
+}
+
+/// The last line of a conversation, not counting asides and scenes.
+async fn last_line_of(
+    store: &dyn Store,
+    conversation: &Conversation,
+) -> anyhow::Result<Option<parlor_model::Message>> {
+    let mut last_line = None;
+    let mut after = MessageCursor::Start;
+    loop {
+        let page = store.messages(conversation.id, after, PAGE).await?;
+        let mut lines = page.items.into_iter();
+        last_line = lines
+            .rfind(|message| message.kind == MessageKind::Line)
+            .or(last_line);
+        match page.next {
+            Some(cursor) => after = MessageCursor::Cursor(cursor),
+            None => return Ok(last_line),
+        }
+    }
 }
 
 /// The id of the root conversation, which is also the trace's id.

@@ -16,7 +16,7 @@ use parlor_server::backup_files::{self, BackupLayout, ExistingFiles, StagedFiles
 use parlor_server::config::{Settings, redact};
 use parlor_server::data_dir;
 use parlor_server::process::resolve;
-use parlor_store_postgres::without_schema;
+use parlor_store_postgres::{OwnObjects, PostgresStore, without_schema};
 use parlor_store_sqlite::{
     Location, PostgresRows, check_file, checkpoint, is_in_use, migrate_file,
 };
@@ -123,17 +123,7 @@ fn into_sqlite(
     args: &RestoreArgs,
 ) -> anyhow::Result<bool> {
     let file = backup.file;
-    if path.exists() && !args.replace {
-        bail!(
-            "there is a database at '{}': stop the server and add --replace",
-            path.display()
-        );
-    }
-    ensure!(
-        is_in_use(path) != Some(true) && parlor_os::files::check_unused(path).is_ok(),
-        "a server or another program has '{}' open: stop it first",
-        path.display()
-    );
+    check_can_replace_sqlite(path, args)?;
     if let Some(dir) = path.parent() {
         private::create_dir(dir).with_context(|| format!("'{}' can't be made", dir.display()))?;
     }
@@ -162,6 +152,22 @@ fn into_sqlite(
     remove_logs_of(path)?;
     new_database.rename_to(path)?;
     Ok(had_store)
+}
+
+/// Fails if there is a database at `path` that must not be replaced, or that is in use.
+fn check_can_replace_sqlite(path: &Path, args: &RestoreArgs) -> anyhow::Result<()> {
+    if path.exists() && !args.replace {
+        bail!(
+            "there is a database at '{}': stop the server and add --replace",
+            path.display()
+        );
+    }
+    ensure!(
+        is_in_use(path) != Some(true) && parlor_os::files::check_unused(path).is_ok(),
+        "a server or another program has '{}' open: stop it first",
+        path.display()
+    );
+    Ok(())
 }
 
 /// Copies an SQLite database, including the latest changes if they are still in a log beside it.
@@ -218,26 +224,7 @@ async fn into_postgres(
     let dir = &settings.data_dir;
     data_dir::make(dir)?;
     let store = postgres::connect(&settings.store).await?;
-    if let (_, Some(named_schema)) = without_schema(&settings.store) {
-        ensure!(
-            store.schema().is_some(),
-            "the URL names the schema '{named_schema}', but this database's store is in its default schema: to replace that \
-             store, remove 'schema' from the URL; for a copy, restore into another database"
-        );
-    }
-
-    let existing = store.own_objects().await.context(
-        "this program can't tell which of the database's tables are Parlor's: restore into an empty database",
-    )?;
-
-    if args.replace {
-        ensure!(
-            !has_running_server(&store).await,
-            "a server is running on {}: stop it first, and any others that use this store",
-            redact(&settings.store)
-        );
-    }
-
+    let existing = objects_to_replace(settings, &store, args).await?;
     let must_save_existing = args.replace && !args.discard && !existing.is_empty();
 
     if postgres::is_dump(file) {
@@ -251,6 +238,7 @@ async fn into_postgres(
         dump.load(&settings.store, store.schema(), &existing)
             .await?;
     } else {
+        // The backup is an SQLite database, whose rows are imported.
         // An earlier release's backup is migrated first, and the original must not change.
         let copy = copy_database(backup, dir.join("restoring.db"))?;
         let rows = block_in_place(|| PostgresRows::open(&copy.path))?;
@@ -267,6 +255,35 @@ async fn into_postgres(
 
     store.close().await;
     Ok(!existing.is_empty())
+}
+
+/// Parlor's objects in the target database. Fails if the URL doesn't name the schema in which they are, or if they are to
+/// be replaced while a server runs on them.
+async fn objects_to_replace(
+    settings: &Settings,
+    store: &PostgresStore,
+    args: &RestoreArgs,
+) -> anyhow::Result<OwnObjects> {
+    if let (_, Some(named_schema)) = without_schema(&settings.store) {
+        ensure!(
+            store.schema().is_some(),
+            "the URL names the schema '{named_schema}', but this database's store is in its default schema: to replace that \
+             store, remove 'schema' from the URL; for a copy, restore into another database"
+        );
+    }
+
+    let existing = store.own_objects().await.context(
+        "this program can't tell which of the database's tables are Parlor's: restore into an empty database",
+    )?;
+
+    if args.replace {
+        ensure!(
+            !has_running_server(store).await,
+            "a server is running on {}: stop it first, and any others that use this store",
+            redact(&settings.store)
+        );
+    }
+    Ok(existing)
 }
 
 /// Waits for a new heartbeat. This doesn't depend on the machines' clocks, and isn't misled by the

@@ -45,13 +45,21 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         is_from_folder,
     } in &files
     {
-        let cards = read_cards(path).unwrap_or_else(|error| {
-            match error.downcast_ref() {
-                Some(CardError::PngWithoutCard) if *is_from_folder => plain_pictures += 1,
-                _ => report(error),
+        let cards = match read_cards(path) {
+            Ok(cards) => cards,
+            // A folder of cards may also hold ordinary pictures, which are no mistake.
+            Err(error)
+                if *is_from_folder
+                    && matches!(error.downcast_ref(), Some(CardError::PngWithoutCard)) =>
+            {
+                plain_pictures += 1;
+                continue;
             }
-            Vec::new()
-        });
+            Err(error) => {
+                report(error);
+                continue;
+            }
+        };
         if args.slug.is_some() && cards.len() > 1 {
             let path_text = path.display();
             let count = cards.len();
@@ -62,12 +70,7 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         }
 
         for (label, card) in cards {
-            let with_lorebooks = card.and_then(|card| {
-                books
-                    .iter()
-                    .try_fold(card, |card, book| card.with_lorebook(book))
-            });
-            let imported = match with_lorebooks {
+            let imported = match card.and_then(|card| with_lorebooks(card, &books)) {
                 Ok(card) => import_one(&mut importer, args, &world, &label, &card).await,
                 Err(error) => Err(anyhow!("{label}: {error}")),
             };
@@ -84,6 +87,14 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
     Ok(status)
 }
 
+/// Adds the entries of all `books` to a card.
+fn with_lorebooks(card: Card, books: &[Lorebook]) -> Result<Card, CardError> {
+    books
+        .iter()
+        .try_fold(card, |card, book| card.with_lorebook(book))
+}
+
+/// Imports one character, and prints the outcome with any notes. `label` names the card in an error.
 async fn import_one(
     importer: &mut CardImporter<'_, dyn Store>,
     args: &CardImportArgs,

@@ -56,7 +56,7 @@ async fn find_card(config: &Config, who: &str, world: Option<&str>) -> anyhow::R
     )
 }
 
-/// The card of a stored character, with its picture.
+/// The card of a stored character, with its picture. `None` if there is no store, or no such character in it.
 async fn from_catalogue(
     config: &Config,
     who: &str,

@@ -22,6 +22,7 @@ pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus
         let cards = match read_cards(file) {
             Ok(cards) => cards,
             Err(error) => {
+                // A file without a card may be a lorebook.
                 if let Ok(book) = read_with(file, read_lorebook) {
                     say(&book_text(file, &book, as_json))?;
                 } else {
@@ -93,6 +94,7 @@ fn json_summary(file: &Path, card: &Card) -> Value {
     })
 }
 
+/// Describes a card in a few lines: what it is, what it contains, who made it, and any notes.
 fn text_summary(file: &Path, card: &Card) -> String {
     let fields = card.fields();
     let picture = card.picture().map_or("none".to_owned(), |picture| {

@@ -135,6 +135,7 @@ impl StoredCards {
     }
 }
 
+/// Prints the stored characters, one on each line.
 pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<ExitStatus> {
     let store = read_store(config).await?;
     let stored = StoredCards::read(&*store, args.world.as_deref()).await?;
@@ -228,6 +229,7 @@ pub(super) async fn unlist(config: &Config, args: &ChosenCardArgs) -> anyhow::Re
     Ok(ExitStatus::Success)
 }
 
+/// Deletes a character from its catalogue, and closes the conversations in which it takes part.
 pub(super) async fn remove(config: &Config, args: &ChosenCardArgs) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     let stored = StoredCards::read(&*store, args.world.as_deref()).await?;

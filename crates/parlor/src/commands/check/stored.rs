@@ -6,6 +6,7 @@ use parlor_model::files::file_problem::FileProblem;
 use parlor_model::text::printable;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;
+use parlor_ports::world_records::WorldOutline;
 use parlor_server::config::Config;
 use parlor_server::flags::SettingsArgs;
 use parlor_server::process::resolve;
@@ -58,7 +59,8 @@ pub(super) struct StoreVerdict {
     pub(super) consequences: usize,
 }
 
-/// Prints the consequences of running the world that was loaded from `file`.
+/// Prints the consequences of running the world that was loaded from `file`. Returns their number, or the reason why a
+/// server would refuse the world. Without `quotes_facts`, the messages don't give a mystery away.
 pub(super) async fn compare(
     file: &str,
     world: &World,
@@ -67,19 +69,7 @@ pub(super) async fn compare(
 ) -> anyhow::Result<StoreVerdict> {
     let now = SystemClock.now();
     let stored_outline = store.world_outline(&world.name).await?;
-    let mut refusal = identity::mistaken_identity(store, world, stored_outline.as_ref()).await?;
-    if let (None, Some(outline)) = (&refusal, &stored_outline) {
-        let text = parlor_world_files::read_text(Path::new(file)).unwrap_or_default();
-        refusal = identity::revealed_secret(store, world, &text, outline).await?;
-    }
-    if let Some(reason) = refusal {
-        let problem = FileProblem {
-            file: file.to_owned(),
-            line: 1,
-            column: 1,
-            message: format!("a server would refuse it, because {}", printable(reason)),
-            help: None,
-        };
+    if let Some(problem) = refusal_of(file, world, store, stored_outline.as_ref()).await? {
         return Ok(StoreVerdict {
             refusal: Some(problem),
             consequences: 0,
@@ -115,4 +105,26 @@ pub(super) async fn compare(
         refusal: None,
         consequences: consequences.len(),
     })
+}
+
+/// Why a server would refuse this world: it would take over another world's data, or reveal a secret. `None` if it
+/// would run.
+async fn refusal_of(
+    file: &str,
+    world: &World,
+    store: &dyn Store,
+    stored_outline: Option<&WorldOutline>,
+) -> anyhow::Result<Option<FileProblem>> {
+    let mut refusal = identity::mistaken_identity(store, world, stored_outline).await?;
+    if let (None, Some(outline)) = (&refusal, stored_outline) {
+        let text = parlor_world_files::read_text(Path::new(file)).unwrap_or_default();
+        refusal = identity::revealed_secret(store, world, &text, outline).await?;
+    }
+    Ok(refusal.map(|reason| FileProblem {
+        file: file.to_owned(),
+        line: 1,
+        column: 1,
+        message: format!("a server would refuse it, because {}", printable(reason)),
+        help: None,
+    }))
 }

@@ -41,6 +41,8 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
         .as_deref()
         .map(|who| find_person(&collection, who))
         .transpose()?;
+
+    // Pseudonyms are given to everybody whom the exports name, whether or not they have written anything.
     let other_names = people.names();
     let names = collection
         .people()
@@ -84,6 +86,7 @@ struct ReadFile {
 /// Maps a person's name to the one used in the dialect.
 type ShownName<'a> = dyn Fn(&str) -> String + 'a;
 
+/// Reads the messages of all exports into one collection. Slack's list of users is no chat: it supplies the names.
 fn read_exports(
     args: &DialectImportArgs,
     people: &ChatPeople,
@@ -155,6 +158,8 @@ fn find_person(collection: &Collection, who: &str) -> anyhow::Result<String> {
     bail!("nobody is called '{who}' (there are {})", names.join(", "))
 }
 
+/// Writes the messages of `who`, or of everybody, as a dialect that replays them. The oldest are left out if the file
+/// would be too large.
 fn write_replay(
     mut collection: Collection,
     who: Option<&str>,
@@ -218,6 +223,7 @@ fn write_markov(
     train::write(out, &bytes, &stats, args.learning.force)
 }
 
+/// Prints the files, the totals, the people who wrote most, and what was skipped.
 fn print_summary(
     files: &[ReadFile],
     collection: &Collection,
@@ -252,11 +258,11 @@ fn print_summary(
         }
         say(&line)?;
     }
-    let more = people.len().saturating_sub(PEOPLE_LISTED);
-    if more > 0 {
+    let unlisted_count = people.len().saturating_sub(PEOPLE_LISTED);
+    if unlisted_count > 0 {
         say(&format!(
             "              and {} more",
-            with_thousands_separators(more)
+            with_thousands_separators(unlisted_count)
         ))?;
     }
 

@@ -65,6 +65,7 @@ pub(super) fn write(
     ))
 }
 
+/// Trains on one file, which is a plain text or a chat export.
 fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result<()> {
     let file = File::open(path).context("it can't be read")?;
     let mut input = BufReader::with_capacity(BUFFER_BYTES, file);
@@ -73,25 +74,39 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
         bail!("it is empty: give a file with text");
     }
 
-    let is_text = match args.format {
-        FormatArg::Text => true,
+    if !is_text(head, args.format)? {
+        return learn_from_chat(trainer, input, path, args);
+    }
+    if args.learning.who.is_some() {
+        bail!("--who needs a chat export, and this is a text");
+    }
+    for paragraph in parlor_import::chat::paragraphs(input) {
+        trainer.add(&paragraph?);
+    }
+    Ok(())
+}
+
+/// Whether a file that begins with `head` is a plain text. Unless `format` says so, it is if it has no known chat format
+/// and is not a zip.
+fn is_text(head: &[u8], format: FormatArg) -> anyhow::Result<bool> {
+    match format {
+        FormatArg::Text => Ok(true),
         FormatArg::Auto => match parlor_import::chat::detect(head) {
-            Ok(_) => false,
-            Err(ImportError::Unknown(_)) if !head.starts_with(ZIP) => true,
+            Ok(_) => Ok(false),
+            Err(ImportError::Unknown(_)) if !head.starts_with(ZIP) => Ok(true),
             Err(error) => bail!("{error}"),
         },
-        _ => false,
-    };
-    if is_text {
-        if args.learning.who.is_some() {
-            bail!("--who needs a chat export, and this is a text");
-        }
-        for paragraph in parlor_import::chat::paragraphs(input) {
-            trainer.add(&paragraph?);
-        }
-        return Ok(());
+        _ => Ok(false),
     }
+}
 
+/// Trains on the messages of a chat export. With `--who` only that person's count, and there must be at least one.
+fn learn_from_chat(
+    trainer: &mut Trainer,
+    input: BufReader<File>,
+    path: &Path,
+    args: &TrainArgs,
+) -> anyhow::Result<()> {
     let who = args.learning.who.as_deref().map(str::to_lowercase);
     let mut has_matching_message = false;
     let options = ReadOptions {

@@ -35,6 +35,7 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
     let dialect = dialects.get(NAME).context("the dialect was built")?;
     let seed = seed.unwrap_or_else(|| random_id().as_u64_pair().0);
 
+    // The world's two characters take turns. Each answers the lines so far, or always the line that `--heard` gives.
     let mut memory: Vec<PromptLine> = Vec::new();
     for line_index in 0..args.lines {
         let speaker_index = (line_index % 2) as usize;

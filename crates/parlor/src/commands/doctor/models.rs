@@ -70,6 +70,7 @@ fn called_by_others(config: &Config, worlds: &[Arc<World>], roles: &RunningRoles
         .collect()
 }
 
+/// Asks up to [`MODELS_MAX`] of the models that the settings and the worlds name, and the embedding model.
 async fn check_configured_models(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
     if models::is_off(&config.settings) {
         return Vec::new();
@@ -146,6 +147,7 @@ fn named_models<'w>(
     (specs.into_values().collect(), findings)
 }
 
+/// Has the model answer a greeting. The finding is good if it responds at all, even with a refusal.
 async fn ask_model(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config) -> Finding {
     let started = Instant::now();
     let answer = try_out(model, world, config.settings.configured_context(world)).await;
@@ -170,6 +172,7 @@ async fn ask_model(model: &dyn Model, spec: &ModelSpec, world: &World, config: &
     Finding::good(CHECK, detail)
 }
 
+/// What the operator can do about a model's error.
 fn remedy(error: &ModelError, spec: &ModelSpec, config: &Config) -> String {
     let keys = config.keys().unwrap_or_default();
     let origin = spec.named().and_then(|named| keys.origin_of(named));

@@ -189,8 +189,13 @@ async fn chat_ws_finding(client: &Client, base: &str, token: Option<&str>) -> Fi
         Ok(stream) => tokio::time::timeout(ANSWER_WITHIN, close_code(stream)).await,
         Err(error) => return Finding::bad("chat-ws", error, start_remedy),
     };
-    // The character doesn't exist, so "not found" means that the token was accepted.
-    match (closed.ok().flatten(), token) {
+    finding_for_close_code(base, closed.ok().flatten(), token)
+}
+
+/// Judges the `code` with which the WebSocket at `base` was closed, which is `None` if none came in time. The requested
+/// character doesn't exist, so "not found" means that the token was accepted.
+fn finding_for_close_code(base: &str, code: Option<u16>, token: Option<&str>) -> Finding {
+    match (code, token) {
         (Some(UNAUTHORIZED), None) => Finding::good(
             "chat-ws",
             format!("{base} takes WebSockets (add --token to check a token too)"),

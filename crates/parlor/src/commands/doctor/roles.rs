@@ -67,6 +67,30 @@ pub(super) fn routing(running_roles: &RunningRoles, world: &World) -> Option<Fin
 /// Checks the roles that a world needs in order to answer, and those to which the gateway is configured to forward
 /// requests.
 pub(super) fn finding(running_roles: &RunningRoles, world: &World, settings: &Settings) -> Finding {
+    let missing = missing_roles(running_roles, world, settings);
+    if missing.is_empty() {
+        let running = running_roles
+            .up()
+            .filter(|record| record.report.worlds.contains(&world.name));
+        return Finding::good("roles", format!("{}: {} run", world.name, running.count()));
+    }
+
+    let mut names = missing[..missing.len().min(NAMES_MAX)].join(", ");
+    if missing.len() > NAMES_MAX {
+        names += &format!(" and {} more", missing.len() - NAMES_MAX);
+    }
+    Finding::bad(
+        "roles",
+        format!("{}: nobody is {names}", world.name),
+        format!(
+            "start them ({}), or check their logs for why they ended",
+            how_to_start(format!("`parlor run ROLE --world {}`", world.name))
+        ),
+    )
+}
+
+/// The roles that `world` needs and that no process is up for, each as its name and the reason in parentheses.
+fn missing_roles(running_roles: &RunningRoles, world: &World, settings: &Settings) -> Vec<String> {
     let mut missing = Vec::new();
     let mut require = |name: &str, is_match: &dyn Fn(&RoleRecord) -> bool| {
         if !running_roles.up().any(is_match) {
@@ -103,25 +127,7 @@ pub(super) fn finding(running_roles: &RunningRoles, world: &World, settings: &Se
         }
     }
 
-    if missing.is_empty() {
-        let running = running_roles
-            .up()
-            .filter(|record| record.report.worlds.contains(&world.name));
-        return Finding::good("roles", format!("{}: {} run", world.name, running.count()));
-    }
-
-    let mut names = missing[..missing.len().min(NAMES_MAX)].join(", ");
-    if missing.len() > NAMES_MAX {
-        names += &format!(" and {} more", missing.len() - NAMES_MAX);
-    }
-    Finding::bad(
-        "roles",
-        format!("{}: nobody is {names}", world.name),
-        format!(
-            "start them ({}), or check their logs for why they ended",
-            how_to_start(format!("`parlor run ROLE --world {}`", world.name))
-        ),
-    )
+    missing
 }
 
 fn runs_role(record: &RoleRecord, role: &str, world: &World) -> bool {

@@ -22,6 +22,7 @@ pub(super) async fn findings(store: &dyn Store, now: DateTime<Utc>) -> Vec<Findi
     }
 }
 
+/// Describes a webhook's backlog. The finding is bad if an event keeps failing, or if one was given up recently.
 fn finding(backlog: &WebhookBacklog, now: DateTime<Utc>) -> Finding {
     let mut detail = format!(
         "{}: {} events waiting, {} given up",

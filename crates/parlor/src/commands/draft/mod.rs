@@ -133,7 +133,8 @@ pub(crate) async fn run(config: &Config, command: DraftCommand) -> anyhow::Resul
     match command {
         DraftCommand::Show(name) => {
             let files = name.files()?;
-            report::print_parts(&files.draft.read()?.status(false, None), &files)?;
+            let (is_running, estimate) = (false, None);
+            report::print_parts(&files.draft.read()?.status(is_running, estimate), &files)?;
             Ok(ExitStatus::Success)
         }
         DraftCommand::Resume { draft, flags } => {

@@ -72,6 +72,7 @@ pub(super) fn print_spending(before: DraftCost, after: DraftCost) -> anyhow::Res
     }
 }
 
+/// Says that the world's file is written, which fields the model left open, and what to do next.
 pub(super) fn print_written(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<()> {
     let (file, name) = (files.world.display().to_string(), &files.stem);
     say(&format!(

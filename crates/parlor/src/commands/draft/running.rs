@@ -16,6 +16,7 @@ use parlor_server::config::Config;
 use parlor_server::drafting;
 use parlor_server::process::models::{self, ModelUse};
 use std::fs;
+use std::path::Path;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -29,6 +30,8 @@ pub(crate) struct RunFlags {
     pub(super) force: bool,
 }
 
+/// Prints the plan and its cost, and stops there with `--estimate`. Otherwise fills in the due parts and writes the world's
+/// file. A file with text that this draft didn't produce is replaced only with `--force`.
 pub(super) async fn run(
     config: &Config,
     files: &DraftFiles,
@@ -47,8 +50,10 @@ pub(super) async fn run(
     if foreign_text.is_some() && !flags.force && !flags.estimate {
         return files.refuse_to_replace();
     }
+    let is_running = false;
+    let estimate = unmetered_filler.estimate(&draft);
     report::print_plan(
-        &draft.status(false, Some(unmetered_filler.estimate(&draft))),
+        &draft.status(is_running, Some(estimate)),
         unmetered_filler.model.name(),
     )?;
     if flags.estimate {
@@ -80,14 +85,19 @@ pub(super) async fn run(
     if was_edited {
         return files.refuse_to_replace();
     }
-    let temp_path = files.world.with_added_extension("part");
-    fs::write(&temp_path, &text)
-        .and_then(|()| parlor_os::files::rename(&temp_path, &files.world))
-        .with_context(|| unwritable(&files.world))?;
+    write_atomically(&files.world, &text)?;
     files.draft.mark_written(&mut draft)?;
 
-    report::print_written(&draft.status(false, None), files)?;
+    report::print_written(&draft.status(is_running, None), files)?;
     Ok(ExitStatus::Success)
+}
+
+/// Writes a file under a temporary name and renames it, so that it is never seen incomplete.
+fn write_atomically(path: &Path, text: &str) -> anyhow::Result<()> {
+    let temp_path = path.with_added_extension("part");
+    fs::write(&temp_path, text)
+        .and_then(|()| parlor_os::files::rename(&temp_path, path))
+        .with_context(|| unwritable(path))
 }
 
 fn no_model_message(files: &DraftFiles, name: &Slug) -> String {

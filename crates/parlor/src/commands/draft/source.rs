@@ -17,6 +17,8 @@ pub(super) struct DraftSource {
     pub(super) file_stem: Option<String>,
 }
 
+/// Reads the file that `argument` names, or else takes the argument itself as the text. Fails if it looks like a path
+/// but names no file.
 pub(super) fn read(argument: &str) -> anyhow::Result<DraftSource> {
     let path = Path::new(argument);
     if path.is_file() {

@@ -37,23 +37,7 @@ impl<'a> SimulatedPeople<'a> {
     ) -> anyhow::Result<Self> {
         let mut ids = Vec::new();
         for number in 0..count {
-            let name = format!("parlor forecast {seed} {number}");
-            let id = AccountId(Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes()));
-            let username = format!("person-{number}");
-            let account = Account {
-                id,
-                username: username.parse().context("a username")?,
-                name: username,
-                role: AccountRole::User,
-                coins: 0,
-                created_at: now,
-                last_login_at: Some(now),
-                suspended_at: None,
-                allows_gossip: true,
-            };
-            // Nobody can sign in as one of them.
-            let password = PasswordHash(String::new());
-            store.create_account(&account, &password).await?;
+            let id = create_account(store, seed, number, now).await?;
 
             let dice = Dice::new(seed, id.0);
             let chosen = dice
@@ -126,6 +110,7 @@ impl<'a> SimulatedPeople<'a> {
         Ok(())
     }
 
+    /// By chance, sends the person's unhappiest available companion to meditate, if the world has meditation.
     async fn send_to_meditate(
         &self,
         owner: AccountId,
@@ -154,4 +139,31 @@ impl<'a> SimulatedPeople<'a> {
         }
         Ok(())
     }
+}
+
+/// Creates the account of the person with this `number`. The same seed gives them the same id.
+async fn create_account(
+    store: &dyn Store,
+    seed: u64,
+    number: u32,
+    now: DateTime<Utc>,
+) -> anyhow::Result<AccountId> {
+    let name = format!("parlor forecast {seed} {number}");
+    let id = AccountId(Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes()));
+    let username = format!("person-{number}");
+    let account = Account {
+        id,
+        username: username.parse().context("a username")?,
+        name: username,
+        role: AccountRole::User,
+        coins: 0,
+        created_at: now,
+        last_login_at: Some(now),
+        suspended_at: None,
+        allows_gossip: true,
+    };
+    // Nobody can sign in as one of them.
+    let password = PasswordHash(String::new());
+    store.create_account(&account, &password).await?;
+    Ok(id)
 }

@@ -40,6 +40,7 @@ pub(super) struct YearReport {
 }
 
 impl YearReport {
+    /// Adds up what has happened to these `people` in a simulation that began at `start`.
     pub(super) async fn from_store(
         store: &dyn Store,
         world: &Slug,

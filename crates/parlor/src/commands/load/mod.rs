@@ -104,6 +104,8 @@ pub(crate) async fn run(
     Ok(ExitStatus::success_if(report.is_success()))
 }
 
+/// Starts the conversations, at most `at_once` at a time and at the requested rate. Returns when every request has been
+/// answered.
 async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Result<LoadCounters> {
     let url = base.join(&format!("/api/worlds/{}/conversations", args.world))?;
     let request_permits = Arc::new(Semaphore::new(args.at_once.into()));
@@ -135,6 +137,7 @@ async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Resu
             (start_one(request).await, sent_at.elapsed())
         });
 
+        // Finished requests are counted as they come, so that they don't pile up.
         while let Some(done) = requests.try_join_next() {
             counters.count(done?);
         }

@@ -47,6 +47,7 @@ pub(super) async fn run(
         world.name
     );
 
+    // The conversations and the bots' posts are simulated separately, each with its own store and clock.
     let (talk_store, talk_clock) = new_store().await?;
     let (feed_store, feed_clock) = new_store().await?;
     let early_end = EarlyEnd::new(args.calls);

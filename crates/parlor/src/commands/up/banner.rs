@@ -100,19 +100,30 @@ pub(super) async fn print(
     }
 
     if let Some(world) = worlds.first() {
-        let seed = parts.first_seed();
-        banner.add(
-            "seed",
-            [format!("{seed}   (to use it again: --seed {seed})")],
-        );
-        if starts.in_world(world) != Starts::One || world.trigger.start == TriggerStart::Cron {
-            banner.add("next", [starts.in_words(world)]);
-        }
-        if let Some((label, request)) = first_request(world, address, settings.sign_up) {
-            banner.add(label, [request]);
-        }
+        add_first_world(&mut banner, parts, world, address, starts);
     }
     banner.print()
+}
+
+/// Adds the rows about the first world: its seed, when its conversations begin, and a request to try.
+fn add_first_world(
+    banner: &mut Banner,
+    parts: &ServerParts,
+    world: &World,
+    address: SocketAddr,
+    starts: Starts,
+) {
+    let seed = parts.first_seed();
+    banner.add(
+        "seed",
+        [format!("{seed}   (to use it again: --seed {seed})")],
+    );
+    if starts.in_world(world) != Starts::One || world.trigger.start == TriggerStart::Cron {
+        banner.add("next", [starts.in_words(world)]);
+    }
+    if let Some((label, request)) = first_request(world, address, parts.settings.sign_up) {
+        banner.add(label, [request]);
+    }
 }
 
 fn data_location(parts: &ServerParts) -> String {

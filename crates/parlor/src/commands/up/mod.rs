@@ -46,6 +46,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     let mut server = Server { parts, lifecycle };
 
     let starts = Starts::of(!args.no_start, args.keep_going);
+    // The transcript's position is read before anything can speak, so that it misses no line.
     let transcript_start = server.parts.store.latest_change().await?;
     let roles = server.prepare_all_roles(address, args.bots, starts).await?;
 

@@ -97,11 +97,10 @@ pub(crate) async fn run(
         env.retain(|(variable, _)| *variable != "PARLOR_LLM");
     }
 
+    // Choose the addresses, and plan a process for each role.
     let (listen, _reserved) = reserve(settings.listen)?;
     let mut addresses = RoleAddresses::of(settings, &worlds, listen)?;
     env.append(&mut addresses.env);
-
-    let now = parts.clock.now();
     let mut spawner = RoleSpawner {
         program,
         env,
@@ -116,29 +115,13 @@ pub(crate) async fn run(
             .map(|(_, at)| at.port())
             .collect(),
     };
-    let mut plans = RolePlan::all(&args, &worlds);
-    plans.extend(addresses.local_roles.iter().map(|(role, listen)| RolePlan {
-        listen: Some(*listen),
-        ..RolePlan::for_all_worlds(role, &args)
-    }));
-    let roles: Vec<_> = plans
-        .into_iter()
-        .map(|plan| spawner.plan_process(plan, &worlds, now))
-        .collect();
+    let roles = spawner.plan_all(&args, &worlds, &addresses, parts.clock.now());
 
     let lifecycle = Lifecycle::new()?;
     print_banner(&parts, &args, roles.len(), listen).await?;
-    lifecycle.helper(spent_calls::announce(&parts, lifecycle.shutdown.clone()));
-    if !args.quiet {
-        let transcript_start = parts.store.latest_change().await?;
-        lifecycle.helper(transcript(
-            parts.store.clone(),
-            parts.started.to_vec(),
-            transcript_start,
-            lifecycle.shutdown.clone(),
-        ));
-    }
+    start_printing(&lifecycle, &parts, &args).await?;
 
+    // The supervisor starts the processes. When a world changes, the spawner tells it which to start or retire.
     let (change_sender, change_receiver) = mpsc::channel(1);
     supervisor::supervise_roles(
         &lifecycle,
@@ -155,6 +138,25 @@ pub(crate) async fn run(
     parts.bus.close().await;
     parts.store.close().await;
     Ok(ExitStatus::Success)
+}
+
+/// Starts the tasks that print while the roles run: the notices of spent calls, and the transcript unless `--quiet`.
+async fn start_printing(
+    lifecycle: &Lifecycle,
+    parts: &wiring::ServerParts,
+    args: &UpArgs,
+) -> anyhow::Result<()> {
+    lifecycle.helper(spent_calls::announce(parts, lifecycle.shutdown.clone()));
+    if !args.quiet {
+        let transcript_start = parts.store.latest_change().await?;
+        lifecycle.helper(transcript(
+            parts.store.clone(),
+            parts.started.to_vec(),
+            transcript_start,
+            lifecycle.shutdown.clone(),
+        ));
+    }
+    Ok(())
 }
 
 /// Prints where the server listens, what it runs on, and what to do next.
@@ -352,10 +354,30 @@ impl RoleSpawner {
             name: plan.name.clone(),
         };
 
+        // Only the roles of a single world can become unneeded, so only they are kept for `replan`.
         if plan.world.is_some() {
             self.planned.push((plan, id));
         }
         process
+    }
+
+    /// Plans the processes to start with: those that the worlds need, and those whose `addresses` are fixed already.
+    fn plan_all(
+        &mut self,
+        args: &UpArgs,
+        worlds: &[Arc<World>],
+        addresses: &RoleAddresses,
+        now: DateTime<Utc>,
+    ) -> Vec<RoleProcess> {
+        let mut plans = RolePlan::all(args, worlds);
+        plans.extend(addresses.local_roles.iter().map(|(role, listen)| RolePlan {
+            listen: Some(*listen),
+            ..RolePlan::for_all_worlds(role, args)
+        }));
+        plans
+            .into_iter()
+            .map(|plan| self.plan_process(plan, worlds, now))
+            .collect()
     }
 
     /// Chooses where a role listens: at its place's own port if that is free, and otherwise at the next port in the
@@ -483,44 +505,53 @@ impl RolePlan {
         }
 
         for (world_index, (world, file)) in worlds.iter().zip(&args.worlds).enumerate() {
-            if world.has_chat() {
-                continue;
+            if !world.has_chat() {
+                plans.extend(Self::for_inhabitants(args, world, world_index, file));
             }
-            if world.has_bots() {
-                plans.push(Self::for_world("directory", world_index, file, &[]));
-                let default_count = world.mechanics["bots"]["count"].as_u64().unwrap_or(20);
-                let count = args.bots.map_or(default_count, u64::from);
-                plans.extend(Self::bots(
-                    world_index,
-                    file,
-                    count,
-                    args.workers.unwrap_or(1),
-                ));
-            }
-            plans.extend(world.places.iter().map(|place| Self {
-                place: Some(place.clone()),
-                ..Self::for_member("place", world_index, file, &place.slug)
-            }));
-            if let Some(workers) = workers_of(args, world) {
-                plans.extend((1..=workers).map(|i| Self {
-                    name: format!("{}-{i}", world.name),
-                    ..Self::for_world("character", world_index, file, &[])
-                }));
-            } else {
-                let cast = characters_with_inboxes(world);
-                plans.extend(cast.map(|character| {
-                    Self::for_member("character", world_index, file, &character.slug)
-                }));
+        }
+        plans
+    }
 
-                // Where places have the inboxes, newcomers need no process.
-                let has_newcomers = world
-                    .cast
-                    .iter()
-                    .any(|character| character.origin == Origin::Catalogue);
-                if has_newcomers && world.routing.inbox != InboxKind::Place {
-                    plans.push(Self::newcomers(world, world_index, file));
-                }
-            }
+    /// Plans the roles of one world's bots, places and characters. The world is the one at `world_index` on the command
+    /// line, where it is called `file`.
+    fn for_inhabitants(args: &UpArgs, world: &World, world_index: usize, file: &str) -> Vec<Self> {
+        let mut plans = Vec::new();
+        if world.has_bots() {
+            plans.push(Self::for_world("directory", world_index, file, &[]));
+            let default_count = world.mechanics["bots"]["count"].as_u64().unwrap_or(20);
+            let count = args.bots.map_or(default_count, u64::from);
+            plans.extend(Self::bots(
+                world_index,
+                file,
+                count,
+                args.workers.unwrap_or(1),
+            ));
+        }
+        plans.extend(world.places.iter().map(|place| Self {
+            place: Some(place.clone()),
+            ..Self::for_member("place", world_index, file, &place.slug)
+        }));
+
+        // The characters share a number of workers, or else each has a process of its own.
+        if let Some(workers) = workers_of(args, world) {
+            plans.extend((1..=workers).map(|i| Self {
+                name: format!("{}-{i}", world.name),
+                ..Self::for_world("character", world_index, file, &[])
+            }));
+            return plans;
+        }
+        let cast = characters_with_inboxes(world);
+        plans.extend(
+            cast.map(|character| Self::for_member("character", world_index, file, &character.slug)),
+        );
+
+        // Where places have the inboxes, newcomers need no process.
+        let has_newcomers = world
+            .cast
+            .iter()
+            .any(|character| character.origin == Origin::Catalogue);
+        if has_newcomers && world.routing.inbox != InboxKind::Place {
+            plans.push(Self::newcomers(world, world_index, file));
         }
         plans
     }

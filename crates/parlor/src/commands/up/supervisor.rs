@@ -182,6 +182,7 @@ async fn supervise(
             return;
         }
 
+        // The pause doubles with each crash, and starts afresh after a process that ran for long enough.
         if started.elapsed() > STABLE_AFTER {
             pause = RESTART_AFTER;
         }

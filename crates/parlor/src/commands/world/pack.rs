@@ -11,6 +11,7 @@ use parlor_world_files::packing::{PackedCharacters, add_catalogue, bundle_of};
 use std::io::BufWriter;
 use std::path::PathBuf;
 
+/// Packs a world's file, the files that it names and its catalogue into one zip.
 pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Result<ExitStatus> {
     let (world, mut bundle) = bundle_of(&WorldLocation::of(&args.world))?;
     let mut packed = PackedCharacters::default();

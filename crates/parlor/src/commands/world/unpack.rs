@@ -35,7 +35,8 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
     if !args.no_catalogue && !cards.is_empty() {
         let store = open_or_create_store(config).await?;
         for character in packing::import_catalogue(&*store, &world, cards, args.force).await? {
-            if report(character) {
+            let was_imported = report(character);
+            if was_imported {
                 imported_count += 1;
             } else {
                 status = ExitStatus::FoundProblems;
