@@ -21,12 +21,14 @@ pub(crate) struct RelatedTalks {
 }
 
 impl RelatedTalks {
+    /// Finds the relatives of `room` among the indexed talks, and the time from which they differ from it.
     pub(crate) fn of(room: &Talk, indexes: &[Arc<LineIndex>]) -> Self {
         let first_keys: foldhash::HashSet<_> = lines_of(indexes, room.id)
             .take(FIRST_LINES)
             .map(|indexed| indexed.key)
             .collect();
 
+        // A talk is related if it is an ancestor, branches from this talk or an ancestor, or begins with a copied line.
         let is_family =
             |talk: &ConversationId| *talk == room.id || room.state.branched_from.contains(talk);
         let related: Vec<_> = indexes
@@ -42,6 +44,7 @@ impl RelatedTalks {
             return Self::default();
         }
 
+        // This talk has branched off where an original talk first has a line that this one lacks.
         let own_keys: foldhash::HashSet<_> = lines_of(indexes, room.id)
             .map(|indexed| indexed.key)
             .collect();

@@ -77,7 +77,8 @@ impl MemoryChoice<'_> {
         })
     }
 
-    /// Fills in the lists of lines.
+    /// Chooses the lines for a model's prompt: those that fit what was just said (`relevant`), those that are offered
+    /// whatever was said (`constant_lines`), and the whole past if it is short enough (`all_lines`).
     pub(crate) fn choose(&self) -> PromptMemories {
         let indexes = self.reach.indexes();
         let past = Past::new(&indexes, self);
@@ -87,23 +88,22 @@ impl MemoryChoice<'_> {
             .iter()
             .copied()
             .chain(past.with_later_lines(past.relevant(self.cue)));
-        // The summary stands for the earlier lines of this talk.
+        // The recap stands for the earlier lines of this talk, so only those of other talks are offered.
         let elsewhere = past
             .latest()
             .filter(|found| found.talk.id != self.in_sight.talk);
-        let standing = pinned
+        let constant = pinned
             .iter()
             .copied()
             .chain(self.always_in_mind(&past, &indexes))
             .chain(elsewhere);
 
-        // Offer extra relevant lines, because those that are also standing lines take up space only
-        // once.
+        // Offer extra relevant lines, because those that are also constant lines take up space only once.
         let relevant_tokens = self.budget.tokens.min(2 * self.budget.relevant_tokens);
         PromptMemories {
             all_lines: self.whole_past(&past),
             constant_lines: self
-                .lines_within(standing, self.budget.tokens, |found| found.first_passage()),
+                .lines_within(constant, self.budget.tokens, |found| found.first_passage()),
             relevant: self.lines_within(relevant, relevant_tokens, |found| {
                 past.quote(found, self.cue)
             }),
@@ -116,7 +116,7 @@ impl MemoryChoice<'_> {
         let indexes = self.reach.indexes();
         let past = Past::new(&indexes, self);
         let person = self.reach.reading.search.addressed_person();
-        let is_theirs = |found: &FoundLine<'_>| {
+        let is_between_them = |found: &FoundLine<'_>| {
             let line = &found.indexed.line;
             line.account == person
                 && line.passes_on.is_none()
@@ -124,23 +124,23 @@ impl MemoryChoice<'_> {
                 && self.reach.other_persona(*found).is_none()
         };
 
-        let latest = past.latest().filter(is_theirs).take(SCRIPT_LINES_MAX);
+        let latest = past.latest().filter(is_between_them).take(SCRIPT_LINES_MAX);
         let relevant = past
             .with_later_lines(past.relevant(self.cue))
-            .filter(is_theirs);
+            .filter(is_between_them);
         let lines = latest
             .chain(relevant.take(SCRIPT_LINES_MAX / 4))
             .chain(self.pinned(&past))
             .chain(
                 self.always_in_mind(&past, &indexes)
                     .into_iter()
-                    .filter(is_theirs),
+                    .filter(is_between_them),
             );
 
+        // A script has no prompt to fill, so this is the largest budget that doesn't overflow when converted to bytes.
+        let unlimited_tokens = usize::MAX / TOKEN_BYTES_MAX;
         PromptMemories {
-            all_lines: self.lines_within(lines, usize::MAX / TOKEN_BYTES_MAX, |found| {
-                found.first_passage()
-            }),
+            all_lines: self.lines_within(lines, unlimited_tokens, |found| found.first_passage()),
             ..self.chosen.take()
         }
     }
@@ -180,37 +180,25 @@ impl MemoryChoice<'_> {
     /// Returns the person's notebook entries, the latest gossip, events and actions, and what the person who asks has
     /// said about themselves.
     fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
-        let notebook_index = indexes[MemoryReach::NOTEBOOK_INDEX];
-        let mut lines: Vec<_> = notebook_index
-            .talks()
-            .iter()
-            .rev()
-            .flat_map(|talk| notebook_index.lines_of(talk.id))
-            .filter_map(|indexed| past.find_at(indexed.key, indexed.line.at))
-            .collect();
-
+        let mut lines = notebook_entries(past, indexes[MemoryReach::NOTEBOOK_INDEX]);
         let mut latest: Vec<_> = past.latest().take(LATEST_LINES).collect();
-        lines.extend(
-            latest
-                .iter()
-                .filter(|found| {
-                    found.indexed.line.passes_on.is_some()
-                        && self.reach.source_of(**found) != MemorySource::Own
-                })
-                .take(GOSSIP_MAX),
-        );
-        lines.extend(
-            latest
-                .iter()
-                .filter(|found| {
-                    let plot = &found.indexed.line.changes.plot;
-                    plot.is_narration() || plot.actions().next().is_some()
-                })
-                .take(DEEDS_MAX),
-        );
-        if let Some(person) = self.reach.reading.search.person {
-            // In a story, nearly every line is in the first person.
-            let is_story = self.reach.reading.search.is_in_story();
+
+        let is_heard_gossip = |found: &&FoundLine<'_>| {
+            found.indexed.line.passes_on.is_some()
+                && self.reach.source_of(**found) != MemorySource::Own
+        };
+        lines.extend(latest.iter().filter(is_heard_gossip).take(GOSSIP_MAX));
+
+        let is_event_or_action = |found: &&FoundLine<'_>| {
+            let plot = &found.indexed.line.changes.plot;
+            plot.is_narration() || plot.actions().next().is_some()
+        };
+        lines.extend(latest.iter().filter(is_event_or_action).take(DEEDS_MAX));
+
+        let search = &self.reach.reading.search;
+        if let Some(person) = search.person {
+            // In a story, nearly every line is in the first person, so its lines say nothing about the real person.
+            let is_story = search.is_in_story();
             latest.retain(|found| {
                 let is_of_story = is_story && found.talk.id == self.in_sight.talk;
                 !is_of_story && self.reach.other_persona(*found).is_none()
@@ -258,4 +246,15 @@ impl MemoryChoice<'_> {
             deeds: found.indexed.line.changes.plot.describe_actions(),
         }
     }
+}
+
+/// The entries of the notebook that are in `past`, the last one first.
+fn notebook_entries<'p>(past: &Past<'p>, notebook_index: &LineIndex) -> Vec<FoundLine<'p>> {
+    notebook_index
+        .talks()
+        .iter()
+        .rev()
+        .flat_map(|talk| notebook_index.lines_of(talk.id))
+        .filter_map(|indexed| past.find_at(indexed.key, indexed.line.at))
+        .collect()
 }

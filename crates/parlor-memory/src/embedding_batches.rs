@@ -37,6 +37,7 @@ impl BatchLimits {
             return Ok(Vec::new());
         }
 
+        // Send the texts as they are, unless the model is known not to take so many.
         let limit = self.0.lock().get(embedder.name()).copied();
         let is_within_limit = limit.is_none_or(|limit| texts.len() <= limit);
         let mut is_refused = false;
@@ -49,7 +50,9 @@ impl BatchLimits {
 
             // Some servers fail on a certain text as if they were down, so each such failure needs a new check.
             is_refused = !refusal.is_retryable();
-            let was_checked = std::mem::replace(is_known_to_work, true);
+            let was_checked = *is_known_to_work;
+            *is_known_to_work = true;
+            // If the model fails even on a harmless text, the texts are not to blame, and the error is returned.
             if !was_checked || !is_refused {
                 embedder.embed(&[HARMLESS_TEXT.to_owned()], None).await?;
             }
@@ -63,6 +66,7 @@ impl BatchLimits {
             }
         }
 
+        // The texts are too many, or one of them makes the model fail, so each half is tried separately.
         let half = texts.len().div_ceil(2);
         let mut embeddings = Vec::with_capacity(texts.len());
         for part in texts.chunks(half) {
@@ -71,11 +75,18 @@ impl BatchLimits {
 
         // If the model refused the batch but accepts every text in it, the batch was too large.
         if is_refused && embeddings.iter().all(Option::is_some) {
-            let mut limits = self.0.lock();
-            let limit = limits.entry(embedder.name().to_owned()).or_insert(half);
-            *limit = half.min(*limit);
+            self.lower_limit(embedder, half);
         }
         Ok(embeddings)
+    }
+
+    /// Remembers that this model takes at most `texts_max` texts at once, unless a lower limit is known.
+    fn lower_limit(&self, embedder: &dyn Embedder, texts_max: usize) {
+        let mut limits = self.0.lock();
+        let limit = limits
+            .entry(embedder.name().to_owned())
+            .or_insert(texts_max);
+        *limit = texts_max.min(*limit);
     }
 }
 

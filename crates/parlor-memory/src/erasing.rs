@@ -67,6 +67,7 @@ async fn in_other_worlds(
         .collect())
 }
 
+/// Makes a character forget all that a person has said until now, in one world. `notes` become the person's notes.
 async fn forget_in_world(
     parts: &MemoryParts,
     acquaintance: &Acquaintance,

@@ -27,6 +27,7 @@ pub struct Forgetting {
 }
 
 impl Forgetting {
+    /// Reads what each of these `people` has made the character forget.
     pub async fn load(
         store: &dyn PersonMemoryStore,
         world: &Slug,
@@ -42,12 +43,14 @@ impl Forgetting {
             store.notebook_marks(world, character, &people),
         )?;
 
+        // Marks that withhold an answer are set apart, by the time of that answer.
         let mut withheld: HashMap<_, Vec<_>> = HashMap::default();
         for (_, mark) in marks.extract_if(.., |(_, mark)| mark.is_withholding()) {
             let at = mark.at.timestamp_micros();
             withheld.entry(at).or_default().push(mark.key);
         }
 
+        // Any other mark is void if the person has since made the character forget everything.
         let until: HashMap<_, _> = until.into_iter().collect();
         marks.retain(|(person, mark)| until.get(person).is_none_or(|until| mark.at > *until));
         let hidden = marks

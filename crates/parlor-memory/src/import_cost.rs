@@ -23,6 +23,7 @@ pub async fn import_cost(
     let Some(model) = chat_model(runtime, partner) else {
         return ImportCost::default();
     };
+    // The model needs a prompt for its estimate. Nothing is generated from it, so its dice don't matter.
     let chat = ChatPrompt {
         in_session: true,
         ..ChatPrompt::default()

@@ -19,6 +19,7 @@ pub(crate) struct OtherChats {
 }
 
 impl OtherChats {
+    /// Reads the options of the person's chats with the character. Empty if the search doesn't cover chats.
     pub(crate) async fn load(
         store: &dyn PersonMemoryStore,
         search: &MemorySearch,
@@ -30,6 +31,7 @@ impl OtherChats {
             return Ok(Self::default());
         };
 
+        // The account's own name is needed only while the person plays a persona.
         let account = match search.persona() {
             Some(_) => store.account(AccountId(acquaintance.owner)).await?,
             None => None,

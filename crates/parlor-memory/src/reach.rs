@@ -114,6 +114,7 @@ impl<'a> MemoryReach<'a> {
     /// The position among [`Self::indexes`] of the one with what the person has written into the notebook.
     pub(crate) const NOTEBOOK_INDEX: usize = 0;
 
+    /// Takes the indexes of those `snapshots` that this search may use, and adds one for the notebook's entries.
     pub(crate) fn new(reading: &'a MemoryReading, snapshots: Vec<PastSnapshot>) -> Self {
         let search = &reading.search;
         let (mut indexes, mut kinds): (Vec<_>, Vec<_>) = snapshots
@@ -177,17 +178,17 @@ impl<'a> MemoryReach<'a> {
     pub(crate) fn other_persona(&self, found: FoundLine<'_>) -> Option<Name> {
         let line = &found.indexed.line;
         let account = line.account?;
-        let here = &self.reading.search.current_talk.as_ref()?.room;
+        let current_talk = &self.reading.search.current_talk.as_ref()?.room;
 
         let (persona, name) = match &self.kinds[found.source] {
             SourceKind::Written => return None,
-            SourceKind::Chats if found.talk.id != here.id => {
+            SourceKind::Chats if found.talk.id != current_talk.id => {
                 self.reading.chats.persona_at(found.talk.id, line.at)
             }
-            SourceKind::Chats | SourceKind::Here => persona_at(here, account, line.at)?,
+            SourceKind::Chats | SourceKind::Here => persona_at(current_talk, account, line.at)?,
             SourceKind::Room(other) => persona_at(&other.room, account, line.at)?,
         };
-        if persona == here.persona_of(account) {
+        if persona == current_talk.persona_of(account) {
             return None;
         }
 
@@ -196,13 +197,13 @@ impl<'a> MemoryReach<'a> {
         let name = persona_names
             .entry((account, name))
             .or_insert_with_key(|(_, name)| {
-                let others = here
+                let others = current_talk
                     .members
                     .iter()
                     .filter(|member| member.account != Some(account));
                 NamesInTalk::of(others.map(|member| member.name.as_str())).reserve_name(name)
             });
-        let is_current_name = here
+        let is_current_name = current_talk
             .person(account)
             .is_some_and(|member| member.name == *name);
         (!is_current_name).then(|| name.clone())
@@ -381,7 +382,8 @@ impl RecallScope for MemoryReach<'_> {
 }
 
 impl SourceKind {
-    /// Returns `None` for a separate room, and for one in which the character, or a person who is listening, has no seat.
+    /// Classifies the index of a `room`, or that of the person's chats if there is no room. Returns `None` for a separate
+    /// room, and for one in which the character, or a person who is listening, has no seat.
     fn of(search: &MemorySearch, room: Option<Arc<Talk>>) -> Option<Self> {
         let Some(room) = room else {
             return Some(Self::Chats);

@@ -67,6 +67,8 @@ impl MemorySearch {
             .is_some_and(|current| self.world.is_story(&current.room))
     }
 
+    /// The search for the answer in `context`. Other talks are recalled only if a person has asked, and if both the world
+    /// and this talk allow it.
     pub(crate) fn for_turn(
         world: &Arc<World>,
         context: &TurnContext<'_>,
@@ -161,6 +163,8 @@ impl MemorySearch {
         Ok(sources)
     }
 
+    /// The index of the person's chats with the character. It is needed if their other chats are searched, or if the
+    /// current talk is a chat that `has_older_lines` than those in its prompt. `None` otherwise.
     async fn chat_source(
         &self,
         parts: &MemoryParts,
@@ -192,6 +196,7 @@ impl MemorySearch {
             .map(Some)
     }
 
+    /// The indexes of the rooms to search: the current one, and those that the person has shared with the character.
     async fn room_sources(&self, parts: &MemoryParts) -> PortResult<Vec<PastSource>> {
         let mut rooms = match self.acquaintance() {
             Some(acquaintance) if self.remembers_other_talks => {

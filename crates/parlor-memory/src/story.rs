@@ -80,10 +80,46 @@ impl StoryWriter {
     /// it and waits for a limited time.
     pub(crate) async fn for_prompt(self: &Arc<Self>, need: StoryNeed<'_>) -> PortResult<StoryPlan> {
         let talk = need.recall.in_sight.talk;
-        let deadline = Instant::now() + STORY_WAIT_MAX;
-        let mut plan = self.plan(&need).await?;
+        let mut plan = self.plan_after_catching_up(&need).await?;
 
-        // There are two rounds, because the first may find the talk being summarized for other listeners, and only wait for that.
+        // A model that takes one call at a time would queue the answer behind the recap's call, so that call is awaited.
+        let under_way = self.writing.lock().get(&talk).cloned();
+        if let Some(work) = under_way
+            && plan.is_behind
+            && need.may_wait_for_recap
+            && need.takes_one_call
+        {
+            work.paused.cancel();
+            // If the time is up, the answer goes on with the recap that there is.
+            let _ = timeout(CALL_WAIT_MAX, work.ended.cancelled()).await;
+            plan = self.plan(&need).await?;
+        }
+
+        // The placeholder is stored now, so that taking a line back meanwhile voids the recap that will be written later.
+        if let Some(due) = plan.due.as_ref() {
+            self.store.begin_story(due.goal()).await?;
+        }
+        if let Some(point) = plan.usable {
+            match self.store.story_summary(point).await? {
+                Some(text) => plan.story.text = text,
+                None => plan.story.has_gap = true,
+            }
+        }
+        Ok(plan)
+    }
+
+    /// Plans the recap for a prompt. If that is behind and the answer may wait, the due lines are summarized first, for
+    /// at most [`STORY_WAIT_MAX`]. No answer waits in a talk that has a setback.
+    async fn plan_after_catching_up(
+        self: &Arc<Self>,
+        need: &StoryNeed<'_>,
+    ) -> PortResult<StoryPlan> {
+        let talk = need.recall.in_sight.talk;
+        let deadline = Instant::now() + STORY_WAIT_MAX;
+        let mut plan = self.plan(need).await?;
+
+        // There are two rounds, because the first may find the talk being summarized for other listeners, and only wait
+        // for that.
         for _ in 0..2 {
             let should_wait = plan.is_behind
                 && need.may_wait_for_recap
@@ -100,31 +136,7 @@ impl StoryWriter {
                 // Even an empty setback keeps later answers from waiting.
                 self.note_setback(talk, |_| ());
             }
-            plan = self.plan(&need).await?;
-        }
-
-        // A model that takes one call at a time would queue the answer behind the recap's call, so that call is awaited.
-        let under_way = self.writing.lock().get(&talk).cloned();
-        if let Some(work) = under_way
-            && plan.is_behind
-            && need.may_wait_for_recap
-            && need.takes_one_call
-        {
-            work.paused.cancel();
-            // If the time is up, the answer goes on with the summary that there is.
-            let _ = timeout(CALL_WAIT_MAX, work.ended.cancelled()).await;
-            plan = self.plan(&need).await?;
-        }
-
-        // The placeholder is stored now, so that taking a line back meanwhile voids the recap that will be written later.
-        if let Some(due) = plan.due.as_ref() {
-            self.store.begin_story(due.goal()).await?;
-        }
-        if let Some(point) = plan.usable {
-            match self.store.story_summary(point).await? {
-                Some(text) => plan.story.text = text,
-                None => plan.story.has_gap = true,
-            }
+            plan = self.plan(need).await?;
         }
         Ok(plan)
     }
@@ -153,7 +165,8 @@ impl StoryWriter {
             .await
     }
 
-    /// Summarizes lines in the background, unless the talk is being summarized already. A failure is retried after the next answer.
+    /// Summarizes lines in the background, unless the talk is being summarized already. Returns the work that is under way
+    /// in either case. A failure is retried after the next answer.
     pub(crate) fn start(
         self: &Arc<Self>,
         due: Arc<DueStory>,
@@ -189,7 +202,8 @@ impl StoryWriter {
         work
     }
 
-    /// Summarizes the due lines with at most [`CALLS_MAX`] calls, and stores the summary after each.
+    /// Adds the due lines to the recap with at most [`CALLS_MAX`] calls, and stores it after each. It stops early if the work
+    /// is `paused`, if the model refuses, or if one of the lines has changed meanwhile.
     async fn write(
         &self,
         due: &DueStory,
@@ -198,19 +212,7 @@ impl StoryWriter {
         paused: &CancellationToken,
     ) -> PortResult<()> {
         let goal = due.goal();
-        let stored = self.store.story_points(&[goal.talk]).await?;
-        // Earlier work may have got further since these lines were found due.
-        let mut summarized_count = due
-            .points
-            .iter()
-            .rposition(|point| stored.contains(point))
-            .map_or(0, |last| last + 1);
-        let summary = match due.points[..summarized_count].last().or(due.base.as_ref()) {
-            Some(base) => self.store.story_summary(*base).await?,
-            None => Some(String::new()),
-        };
-        // The summary that these lines were to extend is no longer stored.
-        let Some(mut summary) = summary else {
+        let Some((mut summary, mut summarized_count)) = self.recap_to_extend(due).await? else {
             return Ok(());
         };
 
@@ -239,6 +241,22 @@ impl StoryWriter {
             self.note_setback(goal.talk, |_| ());
         }
         Ok(())
+    }
+
+    /// The stored text to which the due lines are to be added, and how many of them it covers already, since earlier work
+    /// may have got further. `None` if the recap that they were to extend is no longer stored.
+    async fn recap_to_extend(&self, due: &DueStory) -> PortResult<Option<(String, usize)>> {
+        let stored = self.store.story_points(&[due.goal().talk]).await?;
+        let summarized_count = due
+            .points
+            .iter()
+            .rposition(|point| stored.contains(point))
+            .map_or(0, |last| last + 1);
+        let text = match due.points[..summarized_count].last().or(due.base.as_ref()) {
+            Some(base) => self.store.story_summary(*base).await?,
+            None => Some(String::new()),
+        };
+        Ok(text.map(|text| (text, summarized_count)))
     }
 
     /// Adds the next lines after the first `summarized_count` to a summary, with one call. Returns how many, or `None`
@@ -270,6 +288,7 @@ impl StoryWriter {
                 self.note_setback(talk, |setback| setback.refusals += 1);
                 return Ok(None);
             }
+            // The model keeps refusing these lines, so they are skipped, and the text shows that something is missing.
             Err(error) => {
                 tracing::warn!(%error, %talk, lines = lines.len(), "lines are left out of a story's summary");
                 if !summary.ends_with(GAP) {

@@ -113,35 +113,18 @@ impl StoryPlan {
         let soon_out_of_sight =
             lines.partition_point(|line| line.point.through < bounds.staying_from);
 
-        // A stored recap is valid if its digest shows that it was written from exactly these lines.
-        let (own_points, inherited_points): (Vec<_>, Vec<_>) = stored
-            .iter()
-            .partition(|point| point.talk == current.room.id);
-        let own_valid = matching_summaries(&lines, &own_points, |point| point.digest);
-        // A branch's own summary may have been corrected, so later ones of its source don't replace it.
-        let first_own = own_valid.first().map_or(usize::MAX, |(count, _)| *count);
-        let mut valid = matching_summaries(&lines, &inherited_points, |point| point.digest);
-        valid.retain(|(count, _)| *count < first_own);
-        valid.extend(own_valid);
+        let valid = valid_recaps(&lines, stored, current.room.id);
         let covered = valid.last().map_or(0, |(count, _)| *count);
+        let is_behind = covered < out_of_sight;
 
-        // A summary from before an edit may serve in a solo story. Only the one that reaches furthest does, because the
-        // others can be from before earlier edits.
-        let mut outdated = None;
-        if covered < out_of_sight && reach.reading.search.world.is_solo_story(&current.room) {
-            outdated = matching_summaries(&lines, &own_points, |point| point.outline).pop();
-            outdated.take_if(|(count, _)| *count <= covered);
-        }
-        // Use the shortest summary that covers all the lines that are out of sight, or else the one that reaches
-        // furthest.
-        let mut candidates = valid.iter().chain(&outdated);
-        let furthest = candidates.clone().next_back();
-        let usable = match out_of_sight {
-            0 => None,
-            _ => candidates
-                .find(|(count, _)| *count >= out_of_sight)
-                .or(furthest),
+        let world = &reach.reading.search.world;
+        let outdated = if is_behind && world.is_solo_story(&current.room) {
+            recap_from_before_edit(&lines, stored, current.room.id)
+                .filter(|(count, _)| *count > covered)
+        } else {
+            None
         };
+        let usable = best_recap(valid.iter().chain(&outdated), out_of_sight);
         let summarized = usable.map_or(0, |(count, _)| *count);
 
         // The characters of a room drop lines at different points. Summarizing a whole block at once serves them all.
@@ -154,11 +137,56 @@ impl StoryPlan {
                 has_gap: summarized < out_of_sight,
                 ..hearing_of(current, &lines[..summarized])
             },
-            is_behind: covered < out_of_sight,
+            is_behind,
             due: (covered < soon_out_of_sight)
                 .then(|| DueStory::of(&current.room, calendar, base, &lines[covered..goal])),
         }
     }
+}
+
+/// The `stored` recaps whose digest shows that they were written from exactly the first of these `lines`. Each comes with
+/// the number of lines that it covers, the shortest first. They belong to `talk` or to a talk from which it branches.
+fn valid_recaps(
+    lines: &[CoverableLine<'_>],
+    stored: &[StoryPoint],
+    talk: ConversationId,
+) -> Vec<(usize, StoryPoint)> {
+    let (own_points, inherited_points): (Vec<_>, Vec<_>) =
+        stored.iter().partition(|point| point.talk == talk);
+    let own_valid = matching_summaries(lines, &own_points, |point| point.digest);
+
+    // A branch's own recap may have been corrected, so later ones of its source don't replace it.
+    let first_own = own_valid.first().map_or(usize::MAX, |(count, _)| *count);
+    let mut valid = matching_summaries(lines, &inherited_points, |point| point.digest);
+    valid.retain(|(count, _)| *count < first_own);
+    valid.extend(own_valid);
+    valid
+}
+
+/// A recap of `talk` that was written from these lines before they were edited, with the number of lines that it covers.
+/// Only the one that reaches furthest is returned, because the others can be from before earlier edits.
+fn recap_from_before_edit(
+    lines: &[CoverableLine<'_>],
+    stored: &[StoryPoint],
+    talk: ConversationId,
+) -> Option<(usize, StoryPoint)> {
+    let own_points: Vec<_> = stored.iter().filter(|point| point.talk == talk).collect();
+    matching_summaries(lines, &own_points, |point| point.outline).pop()
+}
+
+/// The shortest of the `candidates` that covers all the lines that are out of sight, or else the one that reaches furthest.
+/// They must come shortest first. `None` if no line is out of sight.
+fn best_recap<'a>(
+    mut candidates: impl DoubleEndedIterator<Item = &'a (usize, StoryPoint)> + Clone,
+    out_of_sight: usize,
+) -> Option<&'a (usize, StoryPoint)> {
+    if out_of_sight == 0 {
+        return None;
+    }
+    let furthest = candidates.clone().next_back();
+    candidates
+        .find(|(count, _)| *count >= out_of_sight)
+        .or(furthest)
 }
 
 /// The recaps that have the same `key` as one of the lines, each with the number of lines that it covers.

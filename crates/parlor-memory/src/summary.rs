@@ -2,17 +2,18 @@
 //! renewed only while no other person listens, and leaves out branches.
 
 use super::reach::{MemoryReach, MemoryReading};
+use crate::search::CurrentTalk;
 use crate::turn::chat_model;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::{AnswerState, ConversationId, MessageKind};
+use parlor_model::{AnswerState, ConversationId, MessageKind, Name};
 use parlor_ports::memories::{Acquaintance, PersonMemory, ReplacedText};
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
-use parlor_ranking::Past;
 use parlor_ranking::recallable::is_recallable;
+use parlor_ranking::{FoundLine, LineIndex, Past};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::{ChatModel, SummarySubject};
 use parlor_world::{Character, Prompt, PromptLine, World};
@@ -20,6 +21,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
+use uuid::Uuid;
 
 /// How many lines a summary covers at most when it is written from scratch.
 pub(crate) const SUMMARIZED_LINES_MAX: usize = 4_000;
@@ -85,7 +87,7 @@ impl Summaries {
     pub(crate) async fn pin(
         &self,
         world: &World,
-        room: &Talk,
+        talk: &Talk,
         acquaintance: &Acquaintance,
         first_in_sight: u32,
         memory: &mut PersonMemory,
@@ -95,8 +97,9 @@ impl Summaries {
             memory.void_summary();
         }
 
+        // The pin names the talk and the first line of the prompt for which the summary was fixed.
         let prompt_start =
-            uses_pinned_summary(room).then(|| format!("{}/{first_in_sight}", room.id));
+            uses_pinned_summary(talk).then(|| format!("{}/{first_in_sight}", talk.id));
         let has_moved = prompt_start
             .as_ref()
             .is_some_and(|start| *start != memory.pinned_for);
@@ -141,6 +144,7 @@ impl Summaries {
                 let _ = timeout(POSTPONED_MAX, until_cache_is_free(model, &prompt.speaker)).await;
             }
 
+            // Lines may have been added during that wait, so the latest request is the one that is summarized.
             let latest = self
                 .renewing
                 .lock()
@@ -154,6 +158,8 @@ impl Summaries {
         });
     }
 
+    /// Adds the due lines to the summary with at most [`CALLS_MAX`] calls, and stores it after each. It stops without an
+    /// error if the memory has changed meanwhile, or if a failed call is to be tried again after a later answer.
     async fn summarize(
         &self,
         due: &DueSummary,
@@ -164,14 +170,7 @@ impl Summaries {
             return Ok(());
         };
 
-        // If the talk was deleted before the memory was read, the memory's revision doesn't reveal that its lines are gone.
-        let store = &self.store;
-        if store.talk(due.talk, None).await?.is_none() {
-            return Ok(());
-        }
-
-        // A summary of an outdated revision could not be stored, so it is not paid for.
-        if store.memory(&due.acquaintance).await?.revision != due.memory.revision {
+        if !self.is_still_due(due).await? {
             return Ok(());
         }
 
@@ -192,15 +191,8 @@ impl Summaries {
             let result = model
                 .summarize(prompt, SummarySubject::Person, &memory.summary, lines)
                 .await;
-            // The model has just answered the person, so a failure is probably about these lines, and would recur after
-            // every answer.
-            let tries_max = match result.as_ref().err().map(PortError::state) {
-                None
-                | Some(AnswerState::Refused | AnswerState::Filtered | AnswerState::BadRequest) => {
-                    REFUSALS_MAX
-                }
-                Some(AnswerState::Unavailable | AnswerState::TooSlow) => FAILURES_MAX,
-                Some(_) => return result.map(drop),
+            let Some(tries_max) = tries_max_after(result.as_ref().err()) else {
+                return result.map(drop);
             };
 
             let tries = 1 + self.failures.lock().remove(&due.acquaintance).unwrap_or(0);
@@ -218,6 +210,7 @@ impl Summaries {
                     tracing::warn!(%error, lines = lines.len(), "lines are left out of a character's summary of a person");
                 }
             }
+
             summarized_count += lines.len();
             memory.through = due.times[summarized_count - 1];
             let was_stored = self
@@ -230,6 +223,29 @@ impl Summaries {
             memory.revision += 1;
         }
         Ok(())
+    }
+
+    /// False if the talk has been deleted or the memory has changed since these lines were found due.
+    async fn is_still_due(&self, due: &DueSummary) -> PortResult<bool> {
+        // If the talk was deleted before the memory was read, the memory's revision doesn't reveal that its lines are gone.
+        if self.store.talk(due.talk, None).await?.is_none() {
+            return Ok(false);
+        }
+        // A summary of an outdated revision could not be stored, so it is not paid for.
+        Ok(self.store.memory(&due.acquaintance).await?.revision == due.memory.revision)
+    }
+}
+
+/// How often the same lines are tried before they are left out of a summary, after a call that ended with this `error`.
+/// The model has just answered the person, so a failure is probably about these lines, and would recur after every answer.
+/// `None` for an error that doesn't count against the lines, such as a spent budget.
+fn tries_max_after(error: Option<&PortError>) -> Option<u32> {
+    match error.map(PortError::state) {
+        None | Some(AnswerState::Refused | AnswerState::Filtered | AnswerState::BadRequest) => {
+            Some(REFUSALS_MAX)
+        }
+        Some(AnswerState::Unavailable | AnswerState::TooSlow) => Some(FAILURES_MAX),
+        Some(_) => None,
     }
 }
 
@@ -254,6 +270,7 @@ pub(crate) struct DueSummary {
 }
 
 impl DueSummary {
+    /// The lines that the summary lacks, if they are enough to renew it and this answer may do so.
     pub(crate) fn of(reach: &MemoryReach<'_>) -> Option<Self> {
         let MemoryReading { search, memory, .. } = reach.reading;
         // A branch can't see all the lines that the summary covers, so it never renews it.
@@ -267,43 +284,17 @@ impl DueSummary {
 
         let indexes = reach.indexes();
         let past = Past::new(&indexes, reach);
-        let new_lines = past
-            .latest()
-            .take_while(|found| found.indexed.line.at > memory.through);
+        let lacking = lacking_lines(reach, &past, current, acquaintance.owner);
 
-        // Only the person's lines, the character's answers to them, and the narration of their chats count, because the
-        // person can't take back any others.
-        let lacking = new_lines.take(SUMMARIZED_LINES_MAX).filter_map(|found| {
-            let line = &found.indexed.line;
-            let from = match reach.source_of(found) {
-                MemorySource::Own => current.room.name_of(current.speaker),
-                MemorySource::Heard(name) if !line.is_by_character() => name,
-                MemorySource::Heard(_) | MemorySource::Notebook => return None,
-            };
-            let is_between_them =
-                line.account == Some(acquaintance.owner) && line.passes_on.is_none();
-            let is_wanted = found.talk.branched_from.is_empty() && !line.changes.skips_summaries;
-            (is_between_them && is_wanted).then_some((found, from))
-        });
-        let lacking: Vec<_> = lacking.collect();
-
-        let other_talks: HashSet<_> = lacking
-            .iter()
-            .map(|(found, _)| (found.source, found.talk.id))
-            .filter(|(_, talk)| *talk != current.room.id)
-            .collect();
-        // Lines that are never recalled count too, since they still add to the length of the talk.
-        let elsewhere = other_talks
-            .into_iter()
-            .flat_map(|(source, talk)| indexes[source].lines_of(talk))
-            .filter(|indexed| {
-                indexed.line.at > memory.through
-                    && indexed.line.account == Some(acquaintance.owner)
-                    && !indexed.line.fallback
-            });
-        // A story has a summary of its own, so this one can wait until another talk needs it.
+        // A story has a recap of its own, so the summary can wait until another talk needs it.
         let is_due = (lacking.len() >= UNSUMMARIZED_MAX && !search.is_in_story())
-            || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
+            || count_lines_elsewhere(
+                &lacking,
+                &indexes,
+                current.room.id,
+                acquaintance.owner,
+                memory.through,
+            ) >= UNSUMMARIZED_ELSEWHERE_MAX;
         if !is_due || lacking.is_empty() {
             return None;
         }
@@ -327,4 +318,61 @@ impl DueSummary {
             times,
         })
     }
+}
+
+/// The lines that the summary of `person` doesn't cover yet, the latest first, each with its speaker's name. Only the
+/// person's lines, the character's answers to them, and the narration of their chats count, because the person can't take
+/// back any others.
+fn lacking_lines<'p>(
+    reach: &MemoryReach<'_>,
+    past: &Past<'p>,
+    current: &CurrentTalk,
+    person: Uuid,
+) -> Vec<(FoundLine<'p>, Name)> {
+    let summarized_through = reach.reading.memory.through;
+    let new_lines = past
+        .latest()
+        .take_while(|found| found.indexed.line.at > summarized_through)
+        .take(SUMMARIZED_LINES_MAX);
+
+    let mut lacking = Vec::new();
+    for found in new_lines {
+        let line = &found.indexed.line;
+        let from = match reach.source_of(found) {
+            MemorySource::Own => current.room.name_of(current.speaker),
+            MemorySource::Heard(name) if !line.is_by_character() => name,
+            MemorySource::Heard(_) | MemorySource::Notebook => continue,
+        };
+        let is_between_them = line.account == Some(person) && line.passes_on.is_none();
+        let is_wanted = found.talk.branched_from.is_empty() && !line.changes.skips_summaries;
+        if is_between_them && is_wanted {
+            lacking.push((found, from));
+        }
+    }
+    lacking
+}
+
+/// Counts the lines of `person` and the answers to them `since` a time, in the other talks that have `lacking` lines.
+/// Lines that are never recalled count too, since they still add to the length of the talk.
+fn count_lines_elsewhere(
+    lacking: &[(FoundLine<'_>, Name)],
+    indexes: &[&LineIndex],
+    current_talk: ConversationId,
+    person: Uuid,
+    since: DateTime<Utc>,
+) -> usize {
+    let other_talks: HashSet<_> = lacking
+        .iter()
+        .map(|(found, _)| (found.source, found.talk.id))
+        .filter(|(_, talk)| *talk != current_talk)
+        .collect();
+    other_talks
+        .into_iter()
+        .flat_map(|(source, talk)| indexes[source].lines_of(talk))
+        .filter(|indexed| {
+            indexed.line.at > since
+                && indexed.line.account == Some(person)
+                && !indexed.line.fallback
+        })
+        .count()
 }

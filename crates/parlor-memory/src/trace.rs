@@ -37,25 +37,27 @@ pub struct AnswerTrace {
 }
 
 impl AnswerTrace {
+    /// The trace of the answer in `context`, with no summary or recap due yet. If the model `embeds`, the talk's latest
+    /// lines are noted for embedding.
     pub(crate) fn new(
         parts: Arc<MemoryParts>,
         context: &TurnContext<'_>,
         history: &TalkHistory,
         embeds: bool,
     ) -> Self {
-        let room = context.room;
+        let talk = context.room;
         let to_embed = embeds.then(|| UnembeddedLines {
-            world: room.world.clone(),
-            kind: room.kind,
+            world: talk.world.clone(),
+            kind: talk.kind,
             range: LineRange {
-                talk: room.id,
+                talk: talk.id,
                 after: history.before.saturating_sub(UNANSWERED_LINES_MAX),
                 through: u32::MAX,
             },
         });
         Self {
             parts,
-            talk: room.id,
+            talk: talk.id,
             answer: history.answer,
             is_rewritten: context.turn.rewrites.is_some(),
             acquaintance: context
@@ -79,16 +81,13 @@ impl AnswerTrace {
         if !has_recalled_lines && !self.is_rewritten {
             return;
         }
-        let Some(of) = self.acquaintance.clone() else {
+        let Some(acquaintance) = self.acquaintance.clone() else {
             return;
         };
 
         let mut keys = model.relevant_in_sight(prompt).await;
         keys.truncate(SHOWN_LINES_MAX);
-        let recall = AnswerRecall {
-            acquaintance: of,
-            keys,
-        };
+        let recall = AnswerRecall { acquaintance, keys };
         let result = self
             .parts
             .store()

@@ -12,7 +12,8 @@ use parlor_ports::memories::Acquaintance;
 use parlor_ports::store::PersonMemoryStore;
 use uuid::Uuid;
 
-/// For each line, why one of the characters who heard it doesn't have it when it answers `reader`.
+/// For each line, why one of the characters who heard it doesn't have it when it answers `reader`. `None` for a line that
+/// all of them have. If several have a reason, the first character's is given.
 pub async fn withheld_reasons(
     parts: &MemoryParts,
     talk: &Talk,
@@ -55,7 +56,8 @@ pub async fn withheld_reasons(
         });
 
         for (reason, NamedTalkLine { line, .. }) in reasons.iter_mut().zip(lines) {
-            if reason.is_none() && !line.changes.deleted && line.audience.contains(&member.seat) {
+            let was_heard = !line.changes.deleted && line.audience.contains(&member.seat);
+            if reason.is_none() && was_heard {
                 let is_private = has_model && hearers.is_withheld_until_shared(line);
                 *reason = forgetting
                     .withholds(line, Some(reader), &playthrough)

@@ -17,7 +17,7 @@ use parlor_ports::notebook::NotebookMark;
 use parlor_ports::past_lines::LineRange;
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ranking::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
-use parlor_world::{PeopleMemory, World};
+use parlor_world::{Character, PeopleMemory, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
@@ -67,7 +67,8 @@ pub async fn withhold(
     let Some(talk) = said_in else {
         return Ok(());
     };
-    // The caller searches for the talk's own characters.
+    // Follow the words to each character who has heard a marked answer, and on from there. The caller searches for the
+    // talk's own characters, so they count as searched.
     let mut searched: HashSet<_> = talk
         .members
         .iter()
@@ -135,6 +136,7 @@ impl<'a> EchoMarking<'a> {
         let mut hearers = HashSet::new();
         for (talk_id, mut answers) in by_talk {
             let talk = store.talk(talk_id, None).await?;
+            // Such an answer is only kept from being recalled. Any other is also left out of its own talk's prompts.
             let stays_in_its_talk = self.is_of_talk
                 || (self.is_own_fiction && is_solo_story(self.world, talk.as_ref()));
             let (options, members) = talk
@@ -155,11 +157,11 @@ impl<'a> EchoMarking<'a> {
                     NotebookMark::withholding(line)
                 };
                 by_key.insert(mark.key, mark);
+                let audience = members
+                    .iter()
+                    .filter(|member| line.audience.contains(&member.seat));
                 hearers.extend(
-                    members
-                        .iter()
-                        .filter(|member| line.audience.contains(&member.seat))
-                        .filter_map(|member| Some(member.character.as_ref()?.slug.clone())),
+                    audience.filter_map(|member| Some(member.character.as_ref()?.slug.clone())),
                 );
             }
         }
@@ -218,14 +220,9 @@ async fn echoing_answers(
     said_in: Option<&Talk>,
 ) -> PortResult<(Vec<EchoingAnswer>, Vec<TakenBackLine>)> {
     let store = &**parts.store();
-    let characters: Vec<_> = said_in
-        .iter()
-        .flat_map(|talk| &talk.members)
-        .filter_map(|member| Some(&member.character.as_ref()?.slug))
-        .filter(|slug| **slug != acquaintance.character)
-        .chain([&acquaintance.character])
-        .filter_map(|slug| world.as_ref()?.character(slug).cloned())
-        .collect();
+    // Words that the characters' own texts or the members' names and personas contain don't show that an answer drew on
+    // what is taken back.
+    let characters = characters_involved(world.as_deref(), acquaintance, said_in);
     let member_texts = match said_in {
         Some(talk) => names_and_personas(store, talk, &taken_back).await?,
         None => Vec::new(),
@@ -234,9 +231,9 @@ async fn echoing_answers(
     let phrases = world
         .map(|world| world.crisis_phrases.clone())
         .unwrap_or_default();
-    let snapshots =
-        snapshots(&all_sources(parts, &phrases, acquaintance, said_in.map(|talk| talk.id)).await?)
-            .await;
+    let sources = all_sources(parts, &phrases, acquaintance, said_in.map(|talk| talk.id)).await?;
+    let snapshots = snapshots(&sources).await;
+    drop(sources);
     let people = people_in(&snapshots).chain([acquaintance.owner]).collect();
     let forgetting =
         Forgetting::load(store, &acquaintance.world, &acquaintance.character, people).await?;
@@ -259,6 +256,23 @@ async fn echoing_answers(
             (search.answers(), search.taken_back_lines())
         })
         .await
+}
+
+/// The other characters of the talk in which the words were said, followed by the one whose answers are searched. Empty if
+/// the world is not running.
+fn characters_involved(
+    world: Option<&World>,
+    acquaintance: &Acquaintance,
+    said_in: Option<&Talk>,
+) -> Vec<Arc<Character>> {
+    said_in
+        .iter()
+        .flat_map(|talk| &talk.members)
+        .filter_map(|member| Some(&member.character.as_ref()?.slug))
+        .filter(|slug| **slug != acquaintance.character)
+        .chain([&acquaintance.character])
+        .filter_map(|slug| world?.character(slug).cloned())
+        .collect()
 }
 
 /// The members' names, and the descriptions of their personas if only single lines are taken back.

@@ -26,6 +26,7 @@ pub(crate) fn written_index(
         return index;
     };
 
+    // Each entry is a key, a time and a text. A line of the notes gets its key from its text.
     let notes = memory
         .notes
         .lines()

@@ -91,22 +91,16 @@ impl<'a> WorldEmbedding<'a> {
                 // The orders come latest first, so the next round reads the lines before these.
                 range.through = oldest - 1;
 
-                let wanted: Vec<_> = orders
-                    .iter()
-                    .map(|&order| LineRange {
-                        talk: range.talk,
-                        after: order - 1,
-                        through: order,
-                    })
-                    .collect();
+                let wanted = single_line_ranges(range.talk, &orders);
                 for (talk, line) in store.past_lines(kind, &wanted).await? {
                     let line = self.to_embed(talk, &line, &names);
                     // A line without texts counts as one, so that a batch of such lines is bounded too.
-                    if batch_texts + line.texts.len().max(1) > BATCH_TEXTS {
+                    let text_count = line.texts.len().max(1);
+                    if batch_texts + text_count > BATCH_TEXTS {
                         report_stored(self.store_batch(kind, std::mem::take(&mut batch)).await?);
                         batch_texts = 0;
                     }
-                    batch_texts += line.texts.len().max(1);
+                    batch_texts += text_count;
                     batch.push(line);
                 }
             }
@@ -183,4 +177,16 @@ impl<'a> WorldEmbedding<'a> {
         });
         Ok(packed.collect())
     }
+}
+
+/// A range for each line of `talk` that has one of these `orders`.
+fn single_line_ranges(talk: ConversationId, orders: &[u32]) -> Vec<LineRange> {
+    orders
+        .iter()
+        .map(|&order| LineRange {
+            talk,
+            after: order - 1,
+            through: order,
+        })
+        .collect()
 }

@@ -60,6 +60,7 @@ impl EmbeddingRole {
         }
     }
 
+    /// Embeds the lines that answers have queued, in rounds, forever. After a failure, the world gets another pass.
     async fn embed_new(&self) {
         loop {
             sleep(GATHER_FOR).await;
@@ -83,6 +84,7 @@ impl EmbeddingRole {
         }
     }
 
+    /// Runs a pass over each world that needs one, forever. The pause between two rounds doubles while passes fail.
     async fn embed_old(&self) {
         let mut pause = PAUSE_MIN;
         loop {
@@ -160,11 +162,7 @@ impl EmbeddingRole {
     /// Embeds all the lines of a world that lack embeddings. They are counted first, so that progress can be reported.
     async fn embed_world(&self, embedding: &WorldEmbedding<'_>) -> PortResult<()> {
         let world = embedding.world();
-        let mut total = 0;
-        let mut talks = TalksToEmbed::new(&self.parts, embedding);
-        while let Some((_, page)) = talks.next_page().await? {
-            total += page.iter().map(|(_, lines)| u64::from(*lines)).sum::<u64>();
-        }
+        let total = self.count_lines_to_embed(embedding).await?;
 
         let lines_left_gauge = gauge!(metric::LINES_TO_EMBED, "world" => world.to_string());
         lines_left_gauge.set(total as f64);
@@ -201,6 +199,16 @@ impl EmbeddingRole {
         lines_left_gauge.set(0.0);
         tracing::info!(world.name = %world, lines = total, "all old lines are embedded");
         Ok(())
+    }
+
+    /// Counts the lines of a world that lack embeddings.
+    async fn count_lines_to_embed(&self, embedding: &WorldEmbedding<'_>) -> PortResult<u64> {
+        let mut total = 0;
+        let mut talks = TalksToEmbed::new(&self.parts, embedding);
+        while let Some((_, page)) = talks.next_page().await? {
+            total += page.iter().map(|(_, lines)| u64::from(*lines)).sum::<u64>();
+        }
+        Ok(total)
     }
 }
 

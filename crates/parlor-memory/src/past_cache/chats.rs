@@ -28,7 +28,8 @@ impl KnownLines {
         )?;
         let mut deleted_chats = Vec::new();
         if self.totals_with(&chats) != totals {
-            chats = store.chat_progress(acquaintance, u32::MAX, None).await?;
+            let (limit, current) = (u32::MAX, None);
+            chats = store.chat_progress(acquaintance, limit, current).await?;
             let listed: HashSet<_> = chats.iter().map(|chat| chat.id).collect();
             deleted_chats.extend(self.chats.keys().filter(|id| !listed.contains(id)));
         }
@@ -53,6 +54,7 @@ impl KnownLines {
             return Ok(IndexUpdate::StartedOver);
         }
 
+        // Record the state of the store that the index now reflects.
         self.totals = self.totals_with(&chats);
         self.chats
             .extend(chats.into_iter().map(|chat| (chat.id, chat)));

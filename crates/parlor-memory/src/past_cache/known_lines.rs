@@ -99,18 +99,7 @@ impl KnownLines {
         let ranges: Vec<_> = updates.iter().map(|update| update.range).collect();
         let reading = latest_lines(store, limits, kind, &ranges).await?;
 
-        // Lines that are read again mostly replace themselves.
-        let replaced_bytes: usize = updates
-            .iter()
-            .filter(|update| update.range.after == 0)
-            .flat_map(|update| self.index.lines_of(update.range.talk))
-            .map(|indexed| LineIndex::bytes_for_line(&indexed.line.text))
-            .sum();
-        let bytes =
-            self.index.bytes_without_embeddings() + reading.bytes.saturating_sub(replaced_bytes);
-        let slots = self.index.slots_used();
-        // An empty index never starts over, so that the caller's loop ends.
-        if slots > 0 && (slots > SLOTS_MAX || bytes > INDEX_BYTES_MAX) {
+        if self.would_overflow(&updates, reading.bytes) {
             self.start_over();
             return Ok(IndexUpdate::StartedOver);
         }
@@ -127,6 +116,23 @@ impl KnownLines {
         Ok(IndexUpdate::Applied)
     }
 
+    /// Whether the index would be too large after `updates`, whose lines take `read_bytes`. That is never so for an empty
+    /// index, so that the caller's loop ends.
+    fn would_overflow(&self, updates: &[TalkUpdateNeeded], read_bytes: usize) -> bool {
+        // A range from 0 reads a talk again, whose lines then mostly replace themselves.
+        let replaced_bytes: usize = updates
+            .iter()
+            .filter(|update| update.range.after == 0)
+            .flat_map(|update| self.index.lines_of(update.range.talk))
+            .map(|indexed| LineIndex::bytes_for_line(&indexed.line.text))
+            .sum();
+        let bytes =
+            self.index.bytes_without_embeddings() + read_bytes.saturating_sub(replaced_bytes);
+        let slots = self.index.slots_used();
+        slots > 0 && (slots > SLOTS_MAX || bytes > INDEX_BYTES_MAX)
+    }
+
+    /// Adds the lines that were read for `updates` to the index, the oldest talk first.
     fn add_lines(
         &mut self,
         updates: &[TalkUpdateNeeded],
@@ -145,7 +151,8 @@ impl KnownLines {
         } in updates.iter().rev()
         {
             let mut lines = by_talk.remove(&range.talk).unwrap_or_default();
-            if range.after == 0 && index.lines_of(range.talk).next().is_some() {
+            let is_read_again = range.after == 0 && index.lines_of(range.talk).next().is_some();
+            if is_read_again {
                 index.drop_changed(range.talk, &mut lines);
             }
             if !lines.is_empty() {
@@ -174,9 +181,31 @@ impl KnownLines {
             .index
             .without_embeddings(EMBEDDING_BYTES_MAX / dimensions.max(1));
         unloaded_lines.retain(|(talk, _)| is_recalled(*talk));
-        let mut lacking: HashSet<_> = unloaded_lines.iter().copied().collect();
+        let lacking = self
+            .load_stored_embeddings(store, model, dimensions, &unloaded_lines)
+            .await?;
+
+        let mut ranges = as_ranges(
+            unloaded_lines
+                .into_iter()
+                .filter(|line| lacking.contains(line)),
+        );
+        ranges.truncate(QUEUED_RANGES_MAX);
+        Ok(ranges)
+    }
+
+    /// Adds the stored embeddings of `lines`, each given by its talk and order, to the index. Returns the lines for which
+    /// the store has none. An embedding with other `dimensions` can't be compared, so its line gets an empty list.
+    async fn load_stored_embeddings(
+        &mut self,
+        store: &dyn PersonMemoryStore,
+        model: &str,
+        dimensions: usize,
+        lines: &[(ConversationId, u32)],
+    ) -> PortResult<HashSet<(ConversationId, u32)>> {
+        let mut lacking: HashSet<_> = lines.iter().copied().collect();
         let mut has_other_dimensions = false;
-        for page in pages(&as_ranges(unloaded_lines.iter().copied()), PAGE_LINES) {
+        for page in pages(&as_ranges(lines.iter().copied()), PAGE_LINES) {
             for stored in store.line_embeddings(model, &page).await? {
                 counter!(metric::RECALL_BYTES).increment(stored.bytes.len() as u64);
                 let mut embeddings = Embedding::unpack(&stored.bytes);
@@ -195,6 +224,7 @@ impl KnownLines {
                 );
             }
         }
+
         if has_other_dimensions {
             tracing::warn!(
                 model,
@@ -202,14 +232,7 @@ impl KnownLines {
                 give the model in the setting 'embeddings' a name of its own"
             );
         }
-
-        let mut ranges = as_ranges(
-            unloaded_lines
-                .into_iter()
-                .filter(|line| lacking.contains(line)),
-        );
-        ranges.truncate(QUEUED_RANGES_MAX);
-        Ok(ranges)
+        Ok(lacking)
     }
 }
 

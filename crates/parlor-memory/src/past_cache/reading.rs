@@ -37,7 +37,8 @@ pub(super) struct ReadingPermit {
     reserved: Cached<()>,
 }
 
-/// Reads the latest lines of `ranges`, which must list the latest talk first.
+/// Reads the latest lines of `ranges`, which must list the latest talk first. It stops at [`PAST_LINES_MAX`] lines or
+/// after [`READ_BYTES_MAX`] bytes, and returns the lines oldest first.
 pub(super) async fn latest_lines(
     store: &dyn PersonMemoryStore,
     limits: &RecallLimits,
@@ -48,21 +49,7 @@ pub(super) async fn latest_lines(
     unread_pages.truncate(PAST_LINES_MAX / PAGE_LINES as usize);
     let all_ranges = unread_pages.concat();
 
-    let mut is_long = false;
-    let mut permit = None;
-    if count_lines(&all_ranges) > FEW_LINES {
-        is_long = store.past_bytes(kind, &all_ranges).await? > PAGE_BYTES_MAX;
-        let readings = if is_long {
-            &limits.long_readings
-        } else {
-            &limits.short_readings
-        };
-        permit = readings.clone().acquire_owned().await.ok();
-    }
-    let permit = ReadingPermit {
-        _permit: permit,
-        reserved: limits.cache.new_slot(),
-    };
+    let (permit, is_long) = wait_for_permit(store, limits, kind, &all_ranges).await?;
 
     let mut read_pages = Vec::new();
     let mut bytes = 0;
@@ -83,6 +70,7 @@ pub(super) async fn latest_lines(
         let texts = lines.iter().map(|(_, line)| line.text.as_str());
         counter!(metric::RECALL_BYTES).increment(texts.clone().map(str::len).sum::<usize>() as u64);
         bytes += texts.map(LineIndex::bytes_for_line).sum::<usize>();
+        // The lines that have been read count against the cache's size, although they are not in an index yet.
         permit.reserved.set(&Arc::new(()), bytes);
         read_pages.push(lines);
     }
@@ -93,6 +81,33 @@ pub(super) async fn latest_lines(
         bytes,
         permit,
     })
+}
+
+/// Waits until `ranges` may be read. A few lines may be read at once, and short readings don't queue behind long ones.
+/// Also returns whether the reading is long, which means that it has more bytes than a page may.
+async fn wait_for_permit(
+    store: &dyn PersonMemoryStore,
+    limits: &RecallLimits,
+    kind: TalkKind,
+    ranges: &[LineRange],
+) -> PortResult<(ReadingPermit, bool)> {
+    let mut is_long = false;
+    let mut permit = None;
+    if count_lines(ranges) > FEW_LINES {
+        is_long = store.past_bytes(kind, ranges).await? > PAGE_BYTES_MAX;
+        let readings = if is_long {
+            &limits.long_readings
+        } else {
+            &limits.short_readings
+        };
+        permit = readings.clone().acquire_owned().await.ok();
+    }
+
+    let permit = ReadingPermit {
+        _permit: permit,
+        reserved: limits.cache.new_slot(),
+    };
+    Ok((permit, is_long))
 }
 
 fn count_lines(ranges: &[LineRange]) -> u32 {

@@ -16,6 +16,7 @@ impl KnownLines {
             .is_some_and(|room| room.revision >= revision)
     }
 
+    /// Updates the index from the store. If the room has only gained lines, just those are read, and otherwise all.
     pub(super) async fn refresh_room(
         &mut self,
         store: &dyn PersonMemoryStore,
