@@ -108,19 +108,7 @@ impl ApiClient {
 
     /// Fetches everything that the screen shows of the queried world.
     async fn fetch_snapshot(&self, board: &BoardQuery) -> RequestResult<WorldSnapshot> {
-        let worlds: RowList<WorldRow> = self.get_json("api/worlds", &[]).await?;
-        let names = worlds
-            .items
-            .iter()
-            .map(|world| world.name.clone())
-            .collect();
-        let mut worlds = worlds.items.into_iter();
-        let world = match &board.world {
-            Some(name) => worlds.find(|world| world.name == *name),
-            None => worlds.next(),
-        };
-        let world = world
-            .ok_or_else(|| RequestError::Refused("this world is no longer there".to_owned()))?;
+        let (names, world) = self.fetch_worlds(board.world.as_deref()).await?;
 
         let mut figures = WorldSnapshot {
             worlds: names,
@@ -156,6 +144,24 @@ impl ApiClient {
         figures.people = into_pane_result(self.people(&world, board, &figures).await)?;
         figures.world = world;
         Ok(figures)
+    }
+
+    /// The names of all worlds, and the row of the `wanted` one, or of the first if none is wanted.
+    async fn fetch_worlds(&self, wanted: Option<&str>) -> RequestResult<(Vec<String>, WorldRow)> {
+        let worlds: RowList<WorldRow> = self.get_json("api/worlds", &[]).await?;
+        let names = worlds
+            .items
+            .iter()
+            .map(|world| world.name.clone())
+            .collect();
+        let mut worlds = worlds.items.into_iter();
+        let world = match wanted {
+            Some(name) => worlds.find(|world| world.name == name),
+            None => worlds.next(),
+        };
+        let world = world
+            .ok_or_else(|| RequestError::Refused("this world is no longer there".to_owned()))?;
+        Ok((names, world))
     }
 
     /// Lists conversations: first the active ones, which are counted, then the latest closed ones.
@@ -208,6 +214,15 @@ impl ApiClient {
             });
         }
 
+        self.bots(world, board).await
+    }
+
+    /// Lists the bots in a world's directory: its first pages, and any later bots whose name has the filter's prefix.
+    async fn bots(
+        &self,
+        world: &WorldRow,
+        board: &BoardQuery,
+    ) -> RequestResult<PaneRows<ResidentRow>> {
         let world_parameter = ("world", world.name.as_str());
         let items_max = rows_max(board, Tab::People);
         let mut bots: PaneRows<ResidentRow> = self
@@ -286,23 +301,7 @@ impl ApiClient {
             return send(updates, ServerUpdate::Ended(id.to_owned())).await;
         }
 
-        let mut bytes = stream.bytes_stream();
-        let mut parser = SseParser::default();
-        while let Some(chunk) = bytes.next().await {
-            let events = parser.feed(&chunk.map_err(unavailable_error)?);
-            for event in events.map_err(|error| RequestError::Unavailable(error.to_string()))? {
-                if let Some(update) = update_of(id, &event) {
-                    let is_over = matches!(update, ServerUpdate::Ended(_));
-                    send(updates, update).await?;
-                    if is_over {
-                        return Ok(());
-                    }
-                }
-            }
-        }
-        Err(RequestError::Unavailable(
-            "the server ended the stream".to_owned(),
-        ))
+        forward_events(id, stream, updates).await
     }
 
     /// Fetches up to `items_max` items of a list, page by page.
@@ -379,6 +378,32 @@ impl ApiClient {
             RequestError::Refused(reason)
         })
     }
+}
+
+/// Sends an update for each event of the conversation `id` in `stream`, until the conversation is over. Fails if the stream
+/// ends before that.
+async fn forward_events(
+    id: &str,
+    stream: Response,
+    updates: &mpsc::Sender<ServerUpdate>,
+) -> RequestResult<()> {
+    let mut bytes = stream.bytes_stream();
+    let mut parser = SseParser::default();
+    while let Some(chunk) = bytes.next().await {
+        let events = parser.feed(&chunk.map_err(unavailable_error)?);
+        for event in events.map_err(|error| RequestError::Unavailable(error.to_string()))? {
+            if let Some(update) = update_of(id, &event) {
+                let is_over = matches!(update, ServerUpdate::Ended(_));
+                send(updates, update).await?;
+                if is_over {
+                    return Ok(());
+                }
+            }
+        }
+    }
+    Err(RequestError::Unavailable(
+        "the server ended the stream".to_owned(),
+    ))
 }
 
 fn conversation_query<'a>(

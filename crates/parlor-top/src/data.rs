@@ -173,15 +173,7 @@ pub(super) fn cast_as_residents(
         .filter_map(|inbox| Some((inbox.character.as_deref()?, &inbox.name)))
         .collect();
 
-    let mut conversation_counts: HashMap<&str, usize> = HashMap::new();
-    for conversation in conversations
-        .iter()
-        .filter(|conversation| conversation.is_active())
-    {
-        for name in &conversation.participants {
-            *conversation_counts.entry(name).or_default() += 1;
-        }
-    }
+    let conversation_counts = count_active_conversations(conversations);
 
     characters
         .into_iter()
@@ -206,6 +198,20 @@ pub(super) fn cast_as_residents(
             }
         })
         .collect()
+}
+
+/// How many active conversations each participant is in, by name.
+fn count_active_conversations(conversations: &[ConversationRow]) -> HashMap<&str, usize> {
+    let mut counts: HashMap<&str, usize> = HashMap::new();
+    for conversation in conversations
+        .iter()
+        .filter(|conversation| conversation.is_active())
+    {
+        for name in &conversation.participants {
+            *counts.entry(name).or_default() += 1;
+        }
+    }
+    counts
 }
 
 /// The server's data on the screen, as opposed to the user's view state.

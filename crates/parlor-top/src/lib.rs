@@ -152,6 +152,7 @@ async fn run_screen(
             _ = tick.tick() => {}
         }
 
+        // The client is woken only if the screen now needs other data.
         let query = board.query();
         query_sender.send_if_modified(|current| {
             let changed = *current != query;

@@ -42,6 +42,8 @@ impl Tab {
         }
     }
 
+    /// The columns of this tab's table. Each has a title, a width, and the narrowest screen on which it is shown, which
+    /// is 0 for one that is always shown.
     pub(super) fn columns(self) -> &'static [PaneColumn] {
         const INBOXES: [PaneColumn; 7] = [
             column("Inbox", Fill(2), 0),
@@ -225,6 +227,7 @@ fn conversation_row(conversation: &ConversationRow) -> PaneRow {
     }
 }
 
+/// The row of a role's process. It acts for the names that it was given, or else for its whole worlds.
 fn role_row(role: &RoleRow) -> PaneRow {
     let mark = match role.status.as_str() {
         "up" => Highlight::Good,

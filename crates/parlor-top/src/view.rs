@@ -39,6 +39,7 @@ const KEYS: [(&str, &str); 10] = [
     ("q, Ctrl-C", "leave"),
 ];
 
+/// Draws the whole screen: the title, the figures, the tabs, the current pane or transcript, and the keys.
 pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
     let area = frame.area();
     if area.width < WIDTH_MIN || area.height < HEIGHT_MIN {
@@ -102,6 +103,7 @@ pub(super) fn strip_colours(buffer: &mut Buffer) {
     }
 }
 
+/// Draws the first row: the world and its pace on the left, and on the right whether the data is live.
 fn draw_title(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rect) {
     let state = match &board.outage {
         Some((since, _)) => format!("not live for {}; trying again", ago(now - *since))
@@ -134,6 +136,7 @@ fn draw_title(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Re
     frame.render_widget(state, right);
 }
 
+/// The row of figures: the rate of lines with its history, and the world's counters. Empty while there are none.
 fn summary(shown: &ScreenData) -> Line<'static> {
     let Some(stats) = &shown.figures.stats else {
         return Line::default();
@@ -185,6 +188,7 @@ fn tab_line(board: &Board, shows_counts: bool) -> Line<'static> {
     Line::from(tabs.collect::<Vec<_>>())
 }
 
+/// Draws the current tab's table with the columns that fit, or a sentence that says why it has no rows.
 fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rect) {
     let rows = match board.rows() {
         None => return frame.render_widget("Asking ..".dim(), area),
@@ -276,26 +280,11 @@ fn style(mark: Highlight) -> Style {
     }
 }
 
+/// Draws the conversation that is being followed: a title with its state, and its lines up to the scroll position.
 fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rect) {
     let [title_area, lines_area] =
         Layout::vertical([Constraint::Length(2), Constraint::Min(1)]).areas(area);
-    let topic = transcript
-        .conversation
-        .topic
-        .as_deref()
-        .unwrap_or("this and that");
-    let state = match &transcript.interruption {
-        _ if transcript.is_over => "they have finished".dim(),
-        Some(reason) => format!("nothing is heard: {}", plain(reason)).red().bold(),
-        None => "listening".green(),
-    };
-    let title = Line::from(vec![
-        state,
-        "  ".into(),
-        plain(&transcript.conversation.participants.join(", ")).bold(),
-        format!(", about {}", plain(topic)).into(),
-    ]);
-    frame.render_widget(title, title_area);
+    frame.render_widget(transcript_title(transcript), title_area);
 
     let lines: Vec<_> = transcript.visible_lines().collect();
     if lines.is_empty() {
@@ -316,6 +305,23 @@ fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rec
     }
     let last_rows = rows.split_off(rows.len().saturating_sub(height));
     frame.render_widget(Text::from(last_rows), lines_area);
+}
+
+/// Whether the conversation can still be heard, who takes part, and its topic.
+fn transcript_title(transcript: &LiveTranscript) -> Line<'_> {
+    let conversation = &transcript.conversation;
+    let topic = conversation.topic.as_deref().unwrap_or("this and that");
+    let state = match &transcript.interruption {
+        _ if transcript.is_over => "they have finished".dim(),
+        Some(reason) => format!("nothing is heard: {}", plain(reason)).red().bold(),
+        None => "listening".green(),
+    };
+    Line::from(vec![
+        state,
+        "  ".into(),
+        plain(&conversation.participants.join(", ")).bold(),
+        format!(", about {}", plain(topic)).into(),
+    ])
 }
 
 /// A line with its sender, over as many rows as it takes.
@@ -372,6 +378,7 @@ fn colour(name: &str) -> Color {
     COLOURS[sum % COLOURS.len()]
 }
 
+/// The last row: the filter that is being typed, or else the filters in force and the keys that apply.
 fn footer(board: &Board) -> Line<'static> {
     let filter = &board.view().filter;
     if board.is_typing_filter {
