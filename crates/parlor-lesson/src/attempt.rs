@@ -167,7 +167,8 @@ impl LessonAttempt {
         {
             let past = LessonProgress::past(home, lesson);
             if let Some(class) = &self.record.class {
-                class.report(lesson, &progress, false).await;
+                let is_open = false;
+                class.report(lesson, &progress, is_open).await;
             }
             if past.is_begun() {
                 fs::remove_dir_all(&past.0)?;

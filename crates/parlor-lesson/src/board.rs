@@ -80,12 +80,7 @@ pub(super) async fn serve(
         SocketAddr::from((Ipv4Addr::UNSPECIFIED, PORT))
     };
     let listener = bind(listen).await?;
-    let bound_address = listener.local_addr()?;
-    let address = if bound_address.ip().is_unspecified() {
-        format!("http://{}:{}{path}", host_name(), bound_address.port())
-    } else {
-        format!("http://{bound_address}{path}")
-    };
+    let address = url_for_students(listener.local_addr()?, &path);
 
     let lifecycle = Lifecycle::new()?;
     say(&format!(
@@ -110,6 +105,15 @@ pub(super) async fn serve(
     lifecycle.vital("board", parlor_gateway::serve(listener, routes, shutdown));
     lifecycle.until_stopped().await;
     lifecycle.ended().map(drop)
+}
+
+/// The board's URL. If it listens on all interfaces, the URL has this machine's name.
+fn url_for_students(bound_address: SocketAddr, path: &str) -> String {
+    if bound_address.ip().is_unspecified() {
+        format!("http://{}:{}{path}", host_name(), bound_address.port())
+    } else {
+        format!("http://{bound_address}{path}")
+    }
 }
 
 fn url_with_scheme(url: &str, scheme: &str) -> Option<String> {
@@ -151,6 +155,7 @@ async fn receive_report(
     }
 
     let student = roll.students.entry(report.student).or_default();
+    // A report without a standing comes from a student who is joining.
     let is_news = report.at.is_none() || report.at != student.latest;
     if is_news {
         student.name = plain(&report.name).chars().take(NAME_CHARS_MAX).collect();
@@ -210,6 +215,7 @@ async fn show_board(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
     ([(header::CONTENT_SECURITY_POLICY, policy)], Html(page))
 }
 
+/// A student's row of the table: their name, where they are and for how long, and a cell for each lesson.
 fn student_row(student: &Student) -> String {
     let minutes = student
         .since

@@ -101,16 +101,22 @@ fn print_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> any
             } else {
                 "Done."
             })?;
-            say(&format!("\n{}", lesson.question))?;
-            for (letter, answer) in ('a'..).zip(&lesson.answers) {
-                say(&format!("  {letter}) {}", answer.text))?;
-            }
-            say(&format!(
-                "\nAnswer with its letter, as in: parlor lesson check {number} a"
-            ))?;
+            print_question(lesson)?;
         }
     }
     Ok(reached == lesson.goals.len())
+}
+
+/// Prints the lesson's question, with a letter for each answer.
+fn print_question(lesson: &Lesson) -> anyhow::Result<()> {
+    let number = lesson.number;
+    say(&format!("\n{}", lesson.question))?;
+    for (letter, answer) in ('a'..).zip(&lesson.answers) {
+        say(&format!("  {letter}) {}", answer.text))?;
+    }
+    say(&format!(
+        "\nAnswer with its letter, as in: parlor lesson check {number} a"
+    ))
 }
 
 /// Prints the reply to an answer. Returns true if the answer is right.

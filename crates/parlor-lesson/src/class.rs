@@ -108,14 +108,7 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
         format!("no class answers at {address}: copy the whole address from the teacher's board")
     })?;
 
-    // Where the teacher's URLs say localhost, a student has to connect to the board's host.
-    let board = reqwest::Url::parse(&class.board)?;
-    let host = board.host_str().unwrap_or_default();
-    let urls = &mut class.servers;
-    let urls = [&mut urls.rabbitmq, &mut urls.kafka, &mut urls.postgres];
-    for url in urls.into_iter().flatten() {
-        *url = replace_localhost(url, host);
-    }
+    point_servers_at_board(&mut class)?;
 
     private::create_dir(home)?;
     let mut file = private::create(&home.join(FILE))?;
@@ -124,6 +117,22 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     say(
         "You are in the class: lessons use its servers, and its board shows where you are. Begin with: parlor lesson",
     )
+}
+
+/// Where the teacher's URLs say localhost, a student has to connect to the board's host, so this puts that in.
+fn point_servers_at_board(class: &mut Membership) -> anyhow::Result<()> {
+    let board = reqwest::Url::parse(&class.board)?;
+    let host = board.host_str().unwrap_or_default();
+    let servers = &mut class.servers;
+    let urls = [
+        &mut servers.rabbitmq,
+        &mut servers.kafka,
+        &mut servers.postgres,
+    ];
+    for url in urls.into_iter().flatten() {
+        *url = replace_localhost(url, host);
+    }
+    Ok(())
 }
 
 /// Replaces the URL's host with `host` if it is `localhost` or `127.0.0.1`.

@@ -38,18 +38,7 @@ pub(super) async fn begin(
     home: &Path,
     lesson: &'static Lesson,
 ) -> anyhow::Result<()> {
-    if let Some(current) = LessonAttempt::current().filter(LessonAttempt::is_owned) {
-        bail!(
-            "you are still in lesson {}: leave it with exit",
-            current.lesson()?.number
-        );
-    }
-    if let Some(missing) = lesson.programs.iter().find(|name| !is_installed(name)) {
-        bail!(
-            "lesson {} needs the program {missing}: install it (docs/teaching/README.md says how)",
-            lesson.number
-        );
-    }
+    check_can_begin(lesson)?;
 
     let class = Membership::read(home)
         .map(|class| class.servers)
@@ -76,6 +65,23 @@ pub(super) async fn begin(
             "Lesson {} is cleaned up. parlor lesson shows where you stand.",
             lesson.number
         ))?;
+    }
+    Ok(())
+}
+
+/// Fails if this shell is inside a lesson already, or if a program that `lesson` needs is not installed.
+fn check_can_begin(lesson: &Lesson) -> anyhow::Result<()> {
+    if let Some(current) = LessonAttempt::current().filter(LessonAttempt::is_owned) {
+        bail!(
+            "you are still in lesson {}: leave it with exit",
+            current.lesson()?.number
+        );
+    }
+    if let Some(missing) = lesson.programs.iter().find(|name| !is_installed(name)) {
+        bail!(
+            "lesson {} needs the program {missing}: install it (docs/teaching/README.md says how)",
+            lesson.number
+        );
     }
     Ok(())
 }
@@ -112,6 +118,8 @@ async fn enter(attempt: &LessonAttempt, lesson: &Lesson) -> anyhow::Result<()> {
     run_shell(attempt, lesson, variables).await
 }
 
+/// Runs an interactive bash or zsh in the attempt's folder, and regularly reports the student's progress. Returns when
+/// the shell exits, or when this process is told to stop.
 async fn run_shell(
     attempt: &LessonAttempt,
     lesson: &Lesson,
@@ -186,6 +194,8 @@ fn unowned(home: &Path) -> impl Iterator<Item = LessonAttempt> {
         .filter(|attempt| !attempt.is_owned())
 }
 
+/// The variables of a lesson's shell. Those in capitals configure Parlor and the shell, and the lessons' commands use the
+/// others.
 fn variables(
     attempt: &LessonAttempt,
     ports: &ReservedPorts,
