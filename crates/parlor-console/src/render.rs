@@ -3,7 +3,7 @@
 use crate::output::say;
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::{
-    Conversation, ConversationId, ConversationKind, Message, MessageKind, MoveState,
+    Conversation, ConversationId, ConversationKind, Message, MessageKind, Move, MoveState,
 };
 use parlor_ports::store::Happening;
 use std::io::IsTerminal;
@@ -53,32 +53,31 @@ impl Terminal {
             Happening::Closed(conversation) => Some(self.closed(conversation)),
             Happening::Paused(true) => Some(self.dim("── paused")),
             Happening::Paused(false) => Some(self.dim("── goes on")),
-            Happening::Moved(movement) => {
-                // A move is shown once, when it is sent from a place.
-                if movement.state != MoveState::Sent {
-                    return None;
-                }
-                let from = movement.from.as_ref()?.name.as_str();
-
-                let names: Vec<_> = movement
-                    .characters
-                    .iter()
-                    .map(|c| c.name.as_str())
-                    .collect();
-                let scene = &movement.incident.text;
-                let heading = movement
-                    .incident
-                    .current_storyline()
-                    .map_or_else(String::new, |story| {
-                        self.storyline_heading(&story.title, story.part, story.parts)
-                    });
-                Some(
-                    heading
-                        + &self.owl_post(from, &names, scene, movement.outcome(), &movement.inbox),
-                )
-            }
+            Happening::Moved(movement) => self.movement(movement),
             Happening::Paced(pace) => Some(self.dim(&format!("── a line every {pace}"))),
         }
+    }
+
+    /// A move of characters. It is shown once, when it is sent from a place, so this is `None` in any other state.
+    fn movement(self, movement: &Move) -> Option<String> {
+        if movement.state != MoveState::Sent {
+            return None;
+        }
+        let from = movement.from.as_ref()?.name.as_str();
+
+        let names: Vec<_> = movement
+            .characters
+            .iter()
+            .map(|character| character.name.as_str())
+            .collect();
+        let scene = &movement.incident.text;
+        let heading = movement
+            .incident
+            .current_storyline()
+            .map_or_else(String::new, |storyline| {
+                self.storyline_heading(&storyline.title, storyline.part, storyline.parts)
+            });
+        Some(heading + &self.owl_post(from, &names, scene, movement.outcome(), &movement.inbox))
     }
 
     /// The line, with its line break, that stands above a move whose scene is a part of a storyline.
@@ -135,6 +134,7 @@ impl Terminal {
         self.dim(&format!("{tag} ── the end, after {lines} line{s}"))
     }
 
+    /// One message, after the tag of its conversation. A line of gossip is indented and marked with `~`.
     fn message(self, message: &Message) -> String {
         let from = self.name(&message.from);
         let text = plain(&message.text);

@@ -77,6 +77,7 @@ impl ThreadOrder {
             _ => return vec![happening],
         };
 
+        // A happening that belongs to no followed conversation is printed at once. A duet is followed from its opening.
         let position = self
             .0
             .iter()
@@ -96,6 +97,7 @@ impl ThreadOrder {
             return vec![happening];
         };
 
+        // Gossip is held back, while the followed conversation's own happenings are printed at once.
         let mut due = Vec::new();
         let followed = &mut self.0[index];
         if parent.is_some() {
