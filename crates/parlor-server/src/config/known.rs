@@ -1,7 +1,8 @@
 //! Lists the known settings, and words what is said about a variable or a key that is not one of them.
 
-use super::people::IssuerSettings;
-use super::{Environment, NOT_SETTINGS, PASSWORDS, Settings};
+use super::environment::{Environment, NOT_SETTINGS, PASSWORDS};
+use super::issuer::IssuerSettings;
+use super::settings::Settings;
 use parlor_model::text::spelling::nearest;
 use serde_json::Value;
 
