@@ -311,12 +311,7 @@ impl PutContext {
         quota: &dyn QuotaRule,
     ) -> PutResult {
         let existing = self.existing.as_ref();
-        // A character can keep a name and address that others now have too, but cannot make them public.
-        let name_holder =
-            existing.filter(|existing| entry.is_owner_scoped || !existing.is_owner_scoped);
-        let keeps_name = name_holder
-            .is_some_and(|existing| existing.name.to_lowercase() == entry.name.to_lowercase());
-        let keeps_address = name_holder.is_some_and(|existing| existing.address == entry.address);
+        let (keeps_name, keeps_address) = self.kept_name_and_address(entry);
 
         match policy {
             ReplacePolicy::Version(version) => {
@@ -337,8 +332,9 @@ impl PutContext {
         {
             return PutResult::NameTaken(namesake.clone());
         }
-        let is_new = policy == ReplacePolicy::Nobody;
-        if (is_new && existing.is_some()) || (self.address_holder.is_some() && !keeps_address) {
+        let is_slug_taken = policy == ReplacePolicy::Nobody && existing.is_some();
+        let is_address_taken = self.address_holder.is_some() && !keeps_address;
+        if is_slug_taken || is_address_taken {
             return PutResult::SlugTaken;
         }
 
@@ -351,6 +347,21 @@ impl PutContext {
             (None, Some(_)) => PutResult::Replaced { dropped: 0 },
             (None, None) => PutResult::Added { dropped: 0 },
         }
+    }
+
+    /// Whether `entry` keeps the name, and whether it keeps the address, of the stored character with its slug. A
+    /// character can keep a name and address that others now have too, but cannot make them public.
+    fn kept_name_and_address(&self, entry: &CatalogueEntry) -> (bool, bool) {
+        let Some(existing) = &self.existing else {
+            return (false, false);
+        };
+        let becomes_public = existing.is_owner_scoped && !entry.is_owner_scoped;
+        if becomes_public {
+            return (false, false);
+        }
+        let keeps_name = existing.name.to_lowercase() == entry.name.to_lowercase();
+        let keeps_address = existing.address == entry.address;
+        (keeps_name, keeps_address)
     }
 }
 

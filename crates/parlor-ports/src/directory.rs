@@ -85,25 +85,26 @@ pub trait Directory: Send + Sync {
     /// The versions of all directories that have ever had a bot. One cheap query.
     async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>>;
 
-    /// Up to `limit` living bots of a world, by name, starting after `after`.
+    /// Up to `limit` living bots of a world, by name, starting after `after`. A bot is living unless its host's lease
+    /// ended before `expired_before`.
     async fn bots(
         &self,
         world: &Slug,
-        now: DateTime<Utc>,
+        expired_before: DateTime<Utc>,
         after: Option<&Slug>,
         limit: u32,
     ) -> PortResult<Vec<BotRecord>>;
 
-    /// The living bot with this name.
+    /// The bot with this name, unless its lease ended before `expired_before`.
     async fn bot(
         &self,
         world: &Slug,
         name: &Slug,
-        now: DateTime<Utc>,
+        expired_before: DateTime<Utc>,
     ) -> PortResult<Option<BotRecord>>;
 
-    /// How many living bots a world has.
-    async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64>;
+    /// How many bots a world has, without those whose lease ended before `expired_before`.
+    async fn bots_count(&self, world: &Slug, expired_before: DateTime<Utc>) -> PortResult<u64>;
 
     /// Records that this host, and no longer any other, is processing these messages.
     async fn record_in_flight(

@@ -125,7 +125,8 @@ impl EphemeralStore {
         Some(state.to_post(stored))
     }
 
-    /// `followed` lists the authors that the timeline's owner follows.
+    /// A page of the world's posts that match `filter`, newest first. For [`PostFilter::FollowedBy`], `followed` lists
+    /// the authors that the timeline's owner follows.
     pub fn posts(
         &self,
         world: &Slug,
@@ -180,6 +181,7 @@ impl EphemeralStore {
         Page::of_items(posts.collect(), limit)
     }
 
+    /// The authors and texts of up to `limit` posts made in `from..until`, newest first. Reposts are left out.
     pub fn posted_words(
         &self,
         world: &Slug,

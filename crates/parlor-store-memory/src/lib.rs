@@ -188,6 +188,7 @@ impl EphemeralState {
             return CommitOutcome::Stale;
         }
 
+        // A conversation that is opened as already ended is closed only after its messages have been added.
         let mut to_close = Vec::new();
         for conversation in &step.opened {
             let is_new = self.open(conversation.clone());
@@ -196,19 +197,7 @@ impl EphemeralState {
             }
         }
 
-        for new in &step.messages {
-            let id = new.message.conversation_id;
-            let placement = match step.guard {
-                Guard::Advance { conversation, .. } if conversation == id => LinePlacement::Next,
-                Guard::Aside { conversation, .. } if conversation == id => LinePlacement::Numbered,
-                _ => LinePlacement::Once,
-            };
-            if let Some((world, line)) =
-                self.conversations.add_line(new, placement, self.log.next())
-            {
-                self.log.log_line(world, line);
-            }
-        }
+        self.add_messages(step);
 
         if let Guard::Advance {
             conversation,
@@ -232,6 +221,24 @@ impl EphemeralState {
         CommitOutcome::Applied
     }
 
+    /// Adds a step's messages to their conversations and to the log.
+    fn add_messages(&mut self, step: &Effects) {
+        for new in &step.messages {
+            let id = new.message.conversation_id;
+            let placement = match step.guard {
+                Guard::Advance { conversation, .. } if conversation == id => LinePlacement::Next,
+                Guard::Aside { conversation, .. } if conversation == id => LinePlacement::Numbered,
+                // No guard covers this conversation, so the message may be a duplicate.
+                _ => LinePlacement::Once,
+            };
+            if let Some((world, line)) =
+                self.conversations.add_line(new, placement, self.log.next())
+            {
+                self.log.log_line(world, line);
+            }
+        }
+    }
+
     fn guard_holds(&self, step: &Effects) -> bool {
         match step.guard {
             Guard::None => true,
@@ -248,13 +255,12 @@ impl EphemeralState {
             }),
             Guard::Aside {
                 conversation,
-                allows_closed: late,
+                allows_closed,
             } => {
                 let Some(entry) = self.conversations.get(conversation) else {
                     return false;
                 };
-                // A late aside may also go into a conversation that has closed.
-                (late || entry.conversation.is_active())
+                (allows_closed || entry.conversation.is_active())
                     && !entry
                         .lines
                         .iter()

@@ -37,6 +37,7 @@ impl EphemeralStore {
             .map(|entry| (*entry.conversation).clone())
     }
 
+    /// A page of the conversations that match `filter`, newest first. It may be short although more follow.
     pub fn conversations(
         &self,
         filter: &ConversationFilter,

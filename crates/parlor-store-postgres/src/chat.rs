@@ -139,9 +139,18 @@ async fn append_results(
         };
     }
 
-    // A line that already existed may have been edited since.
-    for (new, appended) in lines.iter().zip(&mut appended) {
-        if let AppendResult::Duplicate(duplicate) = appended {
+    reload_duplicates(connection, lines, &mut appended).await?;
+    Ok(appended)
+}
+
+/// Reads each line that already existed from the store, since it may have been edited since it was appended.
+async fn reload_duplicates(
+    connection: &mut TimedConnection,
+    lines: &[NewLine],
+    results: &mut [AppendResult],
+) -> Result<(), Error> {
+    for (new, result) in lines.iter().zip(results) {
+        if let AppendResult::Duplicate(duplicate) = result {
             let find = query!(
                 SESSION_LINE.sql(DatabaseKind::Postgres),
                 new.session,
@@ -152,7 +161,7 @@ async fn append_results(
             }
         }
     }
-    Ok(appended)
+    Ok(())
 }
 
 /// Binds the arguments of the two SQL functions that append lines.

@@ -63,6 +63,7 @@ fn is_retryable(error: &Error) -> bool {
     }
 }
 
+/// What the operator can do about an error, for the errors whose cause is known.
 fn remedy(error: &Error) -> Option<&'static str> {
     let code = error.as_database_error()?.code()?;
     match code.as_ref() {

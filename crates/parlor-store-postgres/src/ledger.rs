@@ -177,6 +177,7 @@ impl<'a> Ledger<'a> {
         Ok(CommitOutcome::Applied)
     }
 
+    /// Whether the step's guard holds after the steps that are already in the batch.
     fn guard_holds(&self, step: &Effects) -> bool {
         match &step.guard {
             Guard::None => true,
@@ -191,14 +192,13 @@ impl<'a> Ledger<'a> {
                 .is_some_and(|found| found.is_active() && found.exchanges == *exchanges),
             Guard::Aside {
                 conversation,
-                allows_closed: late,
+                allows_closed,
             } => {
-                let found = self.conversation(conversation);
-                found.is_some_and(|found| *late || found.is_active())
-                    && !step
-                        .messages
-                        .iter()
-                        .any(|new| self.has_message(&new.message.id))
+                let takes_asides = self
+                    .conversation(conversation)
+                    .is_some_and(|found| *allows_closed || found.is_active());
+                let is_stored = |new: &NewMessage| self.has_message(&new.message.id);
+                takes_asides && !step.messages.iter().any(is_stored)
             }
             Guard::Open => step
                 .opened

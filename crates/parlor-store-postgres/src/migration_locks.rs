@@ -65,6 +65,7 @@ pub async fn apply_migrations(
     }
 }
 
+/// Runs the pending migrations once, waiting at most `lock_timeout` for each lock on a table.
 async fn attempt(
     connection: &mut PgConnection,
     migrator: &Migrator,

@@ -95,7 +95,7 @@ impl PostgresStore {
     /// Fails if another program has an object with a name that a pending migration needs.
     pub(crate) async fn check_names_are_free(&self) -> PortResult<()> {
         // The names are read first. If another process migrates meanwhile, its objects then count as Parlor's.
-        let mut clashing_names = self
+        let taken_names = self
             .with_connection(
                 "can't list the database's tables",
                 |mut connection| async move {
@@ -106,20 +106,7 @@ impl PostgresStore {
             )
             .await?;
         let applied = self.applied_migrations().await?;
-
-        if applied.is_empty() || schema::has_own_migration(&applied) {
-            // A newer or edited schema is reported by the caller.
-            let Ok(applied_sql) = schema::sql_of(&applied) else {
-                return Ok(());
-            };
-            let ours = relations_of(applied_sql.into_iter());
-            let needed = relations_of(schema::pending_sql(&applied));
-            clashing_names
-                .retain(|name| needed.contains(name.as_str()) && !ours.contains(name.as_str()));
-        } else {
-            // The table of migrations belongs to another program.
-            clashing_names = vec![MIGRATIONS_TABLE.to_owned()];
-        }
+        let clashing_names = clashing_names(taken_names, &applied);
         if clashing_names.is_empty() {
             return Ok(());
         }
@@ -173,6 +160,22 @@ impl PostgresStore {
             .fetch_all(&mut *transaction)
             .await
     }
+}
+
+/// Those of `taken_names` that a pending migration needs, and that no applied migration has created.
+fn clashing_names(mut taken_names: Vec<String>, applied: &HashMap<i64, Vec<u8>>) -> Vec<String> {
+    let is_migrations_table_foreign = !applied.is_empty() && !schema::has_own_migration(applied);
+    if is_migrations_table_foreign {
+        return vec![MIGRATIONS_TABLE.to_owned()];
+    }
+    // A newer or edited schema is reported elsewhere.
+    let Ok(applied_sql) = schema::sql_of(applied) else {
+        return Vec::new();
+    };
+    let ours = relations_of(applied_sql.into_iter());
+    let needed = relations_of(schema::pending_sql(applied));
+    taken_names.retain(|name| needed.contains(name.as_str()) && !ours.contains(name.as_str()));
+    taken_names
 }
 
 /// A row of [`RELATIONS_SQL`].

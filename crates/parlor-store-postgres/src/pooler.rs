@@ -77,6 +77,7 @@ impl Connector {
         }
     }
 
+    /// The connector for a pooler. Opens one connection with `bare`, the options without settings, to detect its mode.
     async fn through_pooler(
         bare: PgConnectOptions,
         settings: &[(String, String)],

@@ -291,6 +291,7 @@ fn converted_root_certificates(url: &str) -> Option<Vec<u8>> {
     encoding::has_bom(&pem).then(|| encoding::without_bom(pem))
 }
 
+/// The URL's options, with Parlor's default settings where the URL has none, and with the schema as the search path.
 fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnectOptions> {
     let connect = plain_options(url)?;
     let url_settings = pooler::settings_of(connect.get_options().unwrap_or_default());

@@ -62,12 +62,10 @@ impl PostgresStore {
             self.copy_table(&mut transaction, table, source).await?;
         }
 
-        // COPY doesn't advance the sequences of identity columns.
         for (table, column) in identity_columns {
-            let sql = format!(
-                "SELECT setval(pg_get_serial_sequence('{table}', '{column}'), max({column})) FROM {table}"
-            );
-            run(&mut transaction, sql).await.map_err(failed)?;
+            advance_sequence(&mut transaction, &table, &column)
+                .await
+                .map_err(failed)?;
         }
         let analyze = format!("{SEQUENCES_SQL}; ANALYZE {names}");
         run(&mut transaction, analyze).await.map_err(failed)?;
@@ -123,6 +121,18 @@ impl PostgresStore {
             .await
             .map_err(|error| self.failed(WHAT, &error))
     }
+}
+
+/// Moves the sequence of an identity column past the imported rows, which `COPY` doesn't do.
+async fn advance_sequence(
+    connection: &mut PgConnection,
+    table: &str,
+    column: &str,
+) -> Result<(), Error> {
+    let sql = format!(
+        "SELECT setval(pg_get_serial_sequence('{table}', '{column}'), max({column})) FROM {table}"
+    );
+    run(connection, sql).await
 }
 
 /// Parlor's tables, and the table and column name of each identity column.

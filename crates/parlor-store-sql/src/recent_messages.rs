@@ -124,6 +124,8 @@ impl RecentMessages {
 }
 
 impl RecentState {
+    /// Appends a committed message to its conversation's cached tail. The tail is dropped if the message ends the
+    /// conversation or doesn't directly follow it.
     fn add(&mut self, line: CommittedMessage<'_>) {
         let id = line.message.conversation_id;
         if line.ends {

@@ -31,6 +31,7 @@ impl SessionAppends for SqliteStore {
     }
 }
 
+/// Appends a line to its chat and puts its event into the outbox, unless the chat is gone or already has the line.
 fn append(tx: &mut Tx<'_>, new_line: &NewLine) -> Result<AppendResult> {
     let seq_and_line_count: Option<(i64, u32)> =
         tx.row(FIND_SESSION, params![new_line.session], decode)?;

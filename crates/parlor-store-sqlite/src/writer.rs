@@ -257,6 +257,7 @@ enum Rollback {
 }
 
 impl WriterThread {
+    /// Serves requests until it is told to stop. Jobs that are waiting together share one transaction.
     fn run(mut self, mut inbox: mpsc::Receiver<WriteRequest>) {
         let mut group = Vec::with_capacity(GROUP_MAX);
         while let Some(first) = inbox.blocking_recv() {
@@ -265,18 +266,7 @@ impl WriterThread {
                 std::thread::sleep(self.ration.wait(std::time::Instant::now()));
             }
 
-            // Waiting jobs are gathered into one group. Any other request ends the group, and is handled after it.
-            let mut next = Some(first);
-            let mut non_job = None;
-            while let Some(request) = next.take() {
-                match request {
-                    WriteRequest::Job(job) => group.push(job),
-                    request => non_job = Some(request),
-                }
-                if non_job.is_none() && group.len() < GROUP_MAX {
-                    next = inbox.try_recv().ok();
-                }
-            }
+            let non_job = gather_jobs(first, &mut inbox, &mut group);
 
             if !group.is_empty() {
                 let changes_before = self.conn.total_changes();
@@ -294,13 +284,7 @@ impl WriterThread {
                     MutexGuard::unlock_fair(guard);
                 }
                 Some(WriteRequest::Stop(done)) => {
-                    if let Some(eraser) = self.eraser {
-                        eraser.end();
-                    }
-                    if let Some(checkpoints) = self.checkpoints {
-                        checkpoints.end();
-                    }
-                    drop(self.conn);
+                    self.shut_down();
                     // The caller of `stop` may have been cancelled.
                     let _ = done.send(());
                     return;
@@ -308,6 +292,17 @@ impl WriterThread {
                 Some(WriteRequest::Job(_)) | None => {}
             }
         }
+    }
+
+    /// Ends the eraser and checkpoint threads, and then closes the connection.
+    fn shut_down(self) {
+        if let Some(eraser) = self.eraser {
+            eraser.end();
+        }
+        if let Some(checkpoints) = self.checkpoints {
+            checkpoints.end();
+        }
+        drop(self.conn);
     }
 
     /// Writes the group in one transaction, sends each job its result, and empties the group.
@@ -402,6 +397,26 @@ impl WriterThread {
         {
             tracing::error!(%error, "sqlite: a failed transaction could not be undone");
         }
+    }
+}
+
+/// Moves `first` and the waiting jobs into `group`, up to [`GROUP_MAX`]. A request that is not a job ends the group, and
+/// is returned so that it can be handled after it.
+fn gather_jobs(
+    first: WriteRequest,
+    inbox: &mut mpsc::Receiver<WriteRequest>,
+    group: &mut Vec<Job>,
+) -> Option<WriteRequest> {
+    let mut request = first;
+    loop {
+        match request {
+            WriteRequest::Job(job) => group.push(job),
+            non_job => return Some(non_job),
+        }
+        if group.len() >= GROUP_MAX {
+            return None;
+        }
+        request = inbox.try_recv().ok()?;
     }
 }
 

@@ -88,6 +88,8 @@ FROM unnest($2::uuid[], $3::uuid[], $4::text[], $5::text[], $6::uuid[], $7::bigi
 const WRITE_MAX: Duration = Duration::from_mins(5);
 
 impl PostgresStore {
+    /// Writes those of `batches` that are still pending, in one transaction. If a companion has changed since it was
+    /// read, nothing is written and the batches are released.
     pub(super) async fn write_batches(
         &self,
         run: &GenerationRun,
@@ -277,6 +279,7 @@ async fn owners_exist(
     Ok(found.len() == owners.len())
 }
 
+/// Writes the people's new conversations with their messages and participants, by one `COPY` for each table.
 async fn copy_conversations(
     connection: &mut PgConnection,
     run: &GenerationRun,
@@ -397,6 +400,7 @@ fn add_participants(rows: &mut CopyRows, conversation: &BulkConversation) {
     }
 }
 
+/// Writes the notices of all these people with one statement.
 async fn insert_notices(
     connection: &mut PgConnection,
     run: &GenerationRun,

@@ -233,25 +233,8 @@ async fn create_run(
 ) -> Result<Uuid, Error> {
     let world = run.world.as_str();
     connection.run(query!(LOCK_SQL, world)).await?;
-    if let Some(due_at) = run.due_at {
-        let existing: Option<Uuid> = connection
-            .row(query!(DUE_SQL, world, due_at), first)
-            .await?;
-        if let Some(id) = existing {
-            return Ok(id);
-        }
-    }
-
-    let only_owner = run.only_account.map(|owner| owner.0);
-    let people_max = run
-        .accounts_max
-        .map(|people_max| i64::try_from(people_max).unwrap_or(i64::MAX));
-    if run.unless_running {
-        let find = query!(RUNNING_SQL, world, people_max, only_owner);
-        let running: Option<Uuid> = connection.row(find, first).await?;
-        if let Some(id) = running {
-            return Ok(id);
-        }
+    if let Some(id) = existing_run(connection, run).await? {
+        return Ok(id);
     }
 
     let ordinal: i64 = connection
@@ -275,11 +258,38 @@ async fn create_run(
         id,
         world,
         i64::from(run.batch_size.max(1)),
-        people_max,
-        only_owner
+        people_max(run),
+        run.only_account.map(|owner| owner.0)
     );
     statement.execute(connection.without_timeout()).await?;
     Ok(id)
+}
+
+/// The run that makes `run` unnecessary: the one that is due at the same time or, with `unless_running`, an unfinished
+/// one.
+async fn existing_run(
+    connection: &mut TimedConnection,
+    run: &NewCompanionRun,
+) -> Result<Option<Uuid>, Error> {
+    let world = run.world.as_str();
+    if let Some(due_at) = run.due_at {
+        let find = query!(DUE_SQL, world, due_at);
+        if let Some(id) = connection.row(find, first).await? {
+            return Ok(Some(id));
+        }
+    }
+    if !run.unless_running {
+        return Ok(None);
+    }
+    let only_owner = run.only_account.map(|owner| owner.0);
+    let find = query!(RUNNING_SQL, world, people_max(run), only_owner);
+    connection.row(find, first).await
+}
+
+/// The run's limit on the number of people, as a `bigint`.
+fn people_max(run: &NewCompanionRun) -> Option<i64> {
+    run.accounts_max
+        .map(|accounts_max| i64::try_from(accounts_max).unwrap_or(i64::MAX))
 }
 
 async fn find_run(

@@ -20,6 +20,7 @@ ON CONFLICT (world, owner) DO NOTHING RETURNING owner";
 const COMPANIONS: &str = "companions (id, world, owner, number, character, name, mood, \
     unhappy_count, activity, team_slot, version, added_at)";
 
+/// Creates those of the people's accounts and households that are missing, and gives each new household its companions.
 pub(super) async fn seed(
     connection: &mut PgConnection,
     world: &Slug,
@@ -48,6 +49,7 @@ pub(super) async fn seed(
     rows.send(connection).await
 }
 
+/// Adds a row with the columns of [`COMPANIONS`].
 fn add_companion_row(
     rows: &mut CopyRows,
     world: &Slug,

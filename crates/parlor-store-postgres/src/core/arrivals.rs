@@ -148,60 +148,55 @@ impl<'a> Arrivals<'a> {
         outbox: &OutboxPart,
         now: DateTime<Utc>,
     ) -> Result<Option<i64>, Error> {
+        // The statement takes one array for each attribute of the arrivals, departures and limited places.
+        let arrival_times = self
+            .arrived
+            .iter()
+            .map(|(_, at, _)| at.to_rfc3339_opts(SecondsFormat::Micros, true));
+        let arrival_change_numbers = self.arrived.iter().map(|(.., number)| *number);
+
         let moves = self.departures.iter().map(|(new, _)| &new.journey);
+        let origins = moves
+            .clone()
+            .map(|m| m.from.as_ref().map(|from| &from.slug));
         let traveller_lists = self.departures.iter().map(|(new, _)| {
             let slugs: Vec<_> = new.travellers.iter().map(|t| t.slug.to_string()).collect();
             array_text(&slugs)
         });
+        let departure_change_numbers = self.departures.iter().map(|(_, number)| *number);
+
+        let newcomer_counts = self.limited_places.values().map(|(count, _)| *count);
+        let capacities = self.limited_places.values().map(|(_, capacity)| *capacity);
+
         // All moves are of one world, so there is at most one bundle.
         let bundle = outbox.bundles.first();
-        let size = bundle.map_or(0, |bundle| bundle.ids.len());
+        let bundle_size = bundle.map_or(0, |bundle| bundle.ids.len());
 
         let write = query!(
             WRITE_SQL,
             self.world,
             self.run,
             array(self.arrived.iter().map(|(id, ..)| id)),
-            array(
-                self.arrived
-                    .iter()
-                    .map(|(_, at, _)| at.to_rfc3339_opts(SecondsFormat::Micros, true))
-            ),
-            array(
-                self.arrived
-                    .iter()
-                    .map(|(.., change_number)| *change_number)
-            ),
+            array(arrival_times),
+            array(arrival_change_numbers),
             array(moves.clone().map(|m| m.id)),
-            array(
-                moves
-                    .clone()
-                    .map(|m| m.from.as_ref().map(|from| &from.slug))
-            ),
+            array(origins),
             array(moves.clone().map(|m| &m.to.slug)),
             array(moves.clone().map(|m| m.by)),
             array(moves.clone().map(|m| &m.incident.text)),
             array(moves.clone().map(|m| m.sent_at)),
             array(traveller_lists),
             array(moves.map(json_text)),
-            array(
-                self.departures
-                    .iter()
-                    .map(|(_, change_number)| *change_number)
-            ),
+            array(departure_change_numbers),
             array(self.departing.iter().map(|who| who.slug)),
             array(self.departing.iter().map(|who| who.move_number)),
             array(self.departing.iter().map(|who| who.tired)),
             array(self.seats()),
             array(self.limited_places.keys().copied()),
-            array(
-                self.limited_places
-                    .values()
-                    .map(|(newcomers, _)| *newcomers)
-            ),
-            array(self.limited_places.values().map(|(_, capacity)| *capacity)),
+            array(newcomer_counts),
+            array(capacities),
             bundle.map(|bundle| bundle.due_at),
-            bigint(size),
+            bigint(bundle_size),
             bundle.map(|bundle| bundle.rows.as_str()),
             now,
             array(&outbox.clearing.emptied),

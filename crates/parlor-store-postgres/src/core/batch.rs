@@ -159,6 +159,7 @@ pub(crate) async fn write(
         .collect();
     let opened = ledger.opened();
     let changed = ledger.changed();
+    // Most batches only add lines to conversations. Those use a shorter statement, with only the first parameters.
     let only_lines = opened.is_empty()
         && parked.is_empty()
         && ledger.happened.is_empty()

@@ -89,6 +89,7 @@ impl Inspection for PostgresStore {
     }
 }
 
+/// Reads a message with its audience and timings. Without `within`, only the newest messages are searched.
 async fn inspect(
     connection: &mut TimedConnection,
     id: MessageId,

@@ -285,6 +285,7 @@ impl PostgresStore {
     }
 }
 
+/// Inserts a bundle's rows into the outbox, as taken at `taken_at`. A row whose message is gone is left out.
 async fn put_in_outbox(
     connection: &mut TimedConnection,
     world: &str,

@@ -70,6 +70,7 @@ impl PostgresStore {
     }
 }
 
+/// Creates a month's partition, unless it exists, and moves that month's messages into it from the default partition.
 async fn create_partition(connection: &mut PgConnection, month: Month) -> Result<(), Error> {
     let name = name_of(month);
     let from = first_day(month);

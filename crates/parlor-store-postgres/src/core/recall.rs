@@ -185,6 +185,7 @@ async fn query_words(
         .collect())
 }
 
+/// A page of the lines that contain all of the question's words, each with its conversation.
 async fn search(
     connection: &mut TimedConnection,
     question: &SearchRequest,
@@ -201,6 +202,7 @@ async fn search(
     if rarest_word_lines == 0 || limit == 0 {
         return Ok(Page::empty());
     }
+    // Only lines before this position are searched. A later page takes it from its cursor.
     let end = match after {
         Some(cursor) => cursor.minor,
         None => {
@@ -227,6 +229,7 @@ async fn find_hits(
     (end, hits_max): (i64, u32),
     rarest_word_lines: u64,
 ) -> Result<(Hits, i64), Error> {
+    // A line must have the mark of one of the worlds, and every word.
     let worlds: Vec<_> = (question.worlds.iter())
         .map(|world| world_mark(world.as_str()))
         .collect();
@@ -242,6 +245,16 @@ async fn find_hits(
         ));
     }
 
+    find_common_hits(connection, question, &terms, (end, hits_max)).await
+}
+
+/// [`find_hits`] for common words: scans a limited number of each world's lines for those that match `terms`.
+async fn find_common_hits(
+    connection: &mut TimedConnection,
+    question: &SearchRequest,
+    terms: &str,
+    (end, hits_max): (i64, u32),
+) -> Result<(Hits, i64), Error> {
     let world_count = i64::try_from(question.worlds.len()).unwrap_or(i64::MAX);
     let lines_per_world = (WALK_MAX / world_count.max(1)).max(WALK_MIN);
     let mut hits = Hits::new();
@@ -249,7 +262,7 @@ async fn find_hits(
     for world in &question.worlds {
         let bounds = (hits_max, lines_per_world);
         let (world_hits, world_floor) =
-            words::find_common(connection, &terms, world.as_str(), end, bounds).await?;
+            words::find_common(connection, terms, world.as_str(), end, bounds).await?;
         hits.extend(world_hits.into_iter().map(|hit| (hit.seq, hit.message)));
         floor = floor.max(world_floor);
     }

@@ -264,12 +264,14 @@ impl PostgresStore {
             return Ok(None);
         };
 
+        // The ledger gets only the steps' outbox changes, for which it needs no conversations or stored messages.
         let outbox_steps: Vec<_> = steps.iter().map(outbox_changes).collect();
         let mut ledger = Ledger::new(Vec::new(), HashSet::new());
         apply_steps(&mut ledger, &outbox_steps)?;
 
         let mut connection = self.connection(COMMIT).await?;
-        let part = self.outbox_part(&ledger, Vec::new());
+        let rows_to_replace = Vec::new();
+        let part = self.outbox_part(&ledger, rows_to_replace);
         let written = arrivals
             .write(&mut connection, &part, self.clock.now())
             .await
@@ -287,30 +289,14 @@ impl PostgresStore {
         if let Some(outcomes) = self.commit_moves_in_one_statement(steps).await? {
             return Ok(outcomes);
         }
+        // An attempt is repeated if another process opens one of the steps' conversations meanwhile.
         for _ in 0..TRIES_MAX {
             let mut transaction = self.begin(COMMIT).await?;
             let journeys: Vec<_> = steps.iter().filter(|step| step.is_travel()).collect();
-            let mut guards_held =
-                arrivals::write_each(&mut transaction, &journeys, self.clock.now())
-                    .await
-                    .map_err(|error| self.failed(COMMIT, &error))?
-                    .into_iter();
-
-            let mut stale_indexes = HashSet::new();
-            let mut remaining_steps = Vec::with_capacity(steps.len());
-            for (n, step) in steps.iter().enumerate() {
-                if !step.is_travel() {
-                    remaining_steps.push(step.clone());
-                    continue;
-                }
-                let mut outbox_step = outbox_changes(step);
-                // A stale move sends nothing, but still clears its rows.
-                if guards_held.next() != Some(true) {
-                    outbox_step.sends.clear();
-                    stale_indexes.insert(n);
-                }
-                remaining_steps.push(outbox_step);
-            }
+            let guards_held = arrivals::write_each(&mut transaction, &journeys, self.clock.now())
+                .await
+                .map_err(|error| self.failed(COMMIT, &error))?;
+            let (remaining_steps, stale_indexes) = steps_after_moves(steps, guards_held);
 
             let earlier_writes = if stale_indexes.len() < journeys.len() {
                 EarlierWrites::Present
@@ -338,19 +324,10 @@ impl PostgresStore {
         steps: &[Effects],
         earlier_writes: EarlierWrites,
     ) -> PortResult<Option<Vec<CommitOutcome>>> {
-        let touched = touched_conversations(steps);
         let failed = |error: Error| self.failed(COMMIT, &error);
-        let conversations = if touched.is_empty() {
-            Vec::new()
-        } else {
-            lock_conversations(&mut transaction, &touched)
-                .await
-                .map_err(failed)?
-        };
-        let stored_messages = find_stored_messages(&mut transaction, steps)
+        let mut ledger = locked_ledger(&mut transaction, steps)
             .await
             .map_err(failed)?;
-        let mut ledger = Ledger::new(conversations, stored_messages);
         let outcomes = apply_steps(&mut ledger, steps)?;
 
         if ledger.is_empty() {
@@ -359,6 +336,7 @@ impl PostgresStore {
             return Ok(Some(outcomes));
         }
 
+        // A row that this process is about to send may already be in the table under the same id.
         let replaces = ledger
             .sends
             .values()
@@ -422,6 +400,43 @@ impl PostgresStore {
         }
         Ok(Some(written))
     }
+}
+
+/// What remains to be written of `steps` once their moves are, and the indexes of the steps of travel that were stale.
+/// `guards_held` has one entry for each step of travel.
+fn steps_after_moves(steps: &[Effects], guards_held: Vec<bool>) -> (Vec<Effects>, HashSet<usize>) {
+    let mut guards_held = guards_held.into_iter();
+    let mut stale_indexes = HashSet::new();
+    let mut remaining_steps = Vec::with_capacity(steps.len());
+    for (index, step) in steps.iter().enumerate() {
+        if !step.is_travel() {
+            remaining_steps.push(step.clone());
+            continue;
+        }
+        let mut outbox_step = outbox_changes(step);
+        // A stale move sends nothing, but still clears its rows.
+        if guards_held.next() != Some(true) {
+            outbox_step.sends.clear();
+            stale_indexes.insert(index);
+        }
+        remaining_steps.push(outbox_step);
+    }
+    (remaining_steps, stale_indexes)
+}
+
+/// Locks the conversations that `steps` touch, and starts a ledger with them and the steps' messages that are stored.
+async fn locked_ledger<'a>(
+    connection: &mut TimedConnection,
+    steps: &[Effects],
+) -> Result<Ledger<'a>, Error> {
+    let touched = touched_conversations(steps);
+    let conversations = if touched.is_empty() {
+        Vec::new()
+    } else {
+        lock_conversations(connection, &touched).await?
+    };
+    let stored_messages = find_stored_messages(connection, steps).await?;
+    Ok(Ledger::new(conversations, stored_messages))
 }
 
 /// A step's changes to the outbox, without its guard.

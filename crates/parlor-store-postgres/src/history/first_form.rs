@@ -13,6 +13,7 @@ SELECT m.* FROM json_populate_recordset(NULL::messages, $1::json) m
 ON CONFLICT DO NOTHING";
 
 impl PostgresStore {
+    /// Restores a month's messages from rows of JSON, and returns how many of them were not in the store yet.
     pub(super) async fn put_messages(&self, month: Month, rows: &[String]) -> PortResult<u64> {
         const WHAT: &str = "can't restore a month";
         self.ensure_partition(month).await?;
@@ -27,6 +28,7 @@ impl PostgresStore {
                 let why = "a line is not a message from a PostgreSQL store";
                 return Err(PortError::terminal(WHAT, why));
             };
+            // Without `xact`, the message stays out of the log of changes.
             fields.insert("xact".to_owned(), serde_json::Value::Null);
             messages.push(row);
         }

@@ -93,7 +93,9 @@ const HAPPENINGS: ItemTables = ItemTables {
     parts: &[],
 };
 
-/// A closed feed stays, so that nothing more is put on it.
+/// A closed feed stays, so that nothing more is put on it. So does a conversation that still has an active child
+/// conversation or a row in the outbox. The outbox is read in two halves, because it has one partial index for parked
+/// rows and another for the rest.
 const CONVERSATIONS: ItemTables = ItemTables {
     table: "conversations",
     at: "created_at",

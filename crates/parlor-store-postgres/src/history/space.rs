@@ -80,18 +80,7 @@ async fn shrink(connection: &mut TimedConnection, table: &ShrinkableTable) -> Re
         .one_row(one_off_statement(measure), decode)
         .await?;
     if live_rows == 0 && table.is_past_month {
-        connection
-            .run(one_off_statement(format!(
-                "LOCK TABLE ONLY messages, {name}"
-            )))
-            .await?;
-        // A row may have been added before the lock was taken.
-        let is_still_empty = one_off_statement(format!("SELECT NOT EXISTS (SELECT FROM {name})"));
-        if connection.one_row(is_still_empty, first).await? {
-            connection
-                .run(one_off_statement(format!("DROP TABLE {name}")))
-                .await?;
-        }
+        drop_if_empty(connection, name).await?;
     } else if live_rows < REWRITTEN_ROWS_MAX && table.bytes > BLOAT_MIN * live_bytes + TINY_BYTES {
         // Unlike VACUUM FULL, this runs in a transaction, and so behind a pooler.
         connection
@@ -99,6 +88,18 @@ async fn shrink(connection: &mut TimedConnection, table: &ShrinkableTable) -> Re
                 "CLUSTER {name} USING {primary_key}"
             )))
             .await?;
+    }
+    Ok(())
+}
+
+/// Locks the partition `name` of `messages`, and drops it unless a row was added before the lock was taken.
+async fn drop_if_empty(connection: &mut TimedConnection, name: &str) -> Result<(), Error> {
+    let lock = one_off_statement(format!("LOCK TABLE ONLY messages, {name}"));
+    connection.run(lock).await?;
+    let is_still_empty = one_off_statement(format!("SELECT NOT EXISTS (SELECT FROM {name})"));
+    if connection.one_row(is_still_empty, first).await? {
+        let drop_table = one_off_statement(format!("DROP TABLE {name}"));
+        connection.run(drop_table).await?;
     }
     Ok(())
 }

@@ -164,6 +164,7 @@ impl TravelStore for PostgresStore {
     }
 }
 
+/// For each request, reads the state of its world, who is at its place, and the crowd sizes that it asks for.
 async fn read_places(
     connection: &mut TimedConnection,
     requests: &[PlaceRequest],
@@ -188,6 +189,7 @@ async fn read_places(
         })
         .await?;
 
+    // The occupants need a second query, because it takes the runs that the first has found.
     let list = query!(
         HERE_SQL,
         array(worlds),

@@ -135,12 +135,18 @@ impl Directory for dyn Database {
     async fn bots(
         &self,
         world: &Slug,
-        now: DateTime<Utc>,
+        expired_before: DateTime<Utc>,
         after: Option<&Slug>,
         limit: u32,
     ) -> PortResult<Vec<BotRecord>> {
         // The empty text sorts before every name.
-        let list = query!(LIST, world, now, after.map_or("", Slug::as_str), limit);
+        let list = query!(
+            LIST,
+            world,
+            expired_before,
+            after.map_or("", Slug::as_str),
+            limit
+        );
         self.rows("list bots", list).await
     }
 
@@ -148,14 +154,15 @@ impl Directory for dyn Database {
         &self,
         world: &Slug,
         name: &Slug,
-        now: DateTime<Utc>,
+        expired_before: DateTime<Utc>,
     ) -> PortResult<Option<BotRecord>> {
-        let find = query!(FIND, world, now, name);
+        let find = query!(FIND, world, expired_before, name);
         self.row("look for a bot", find).await
     }
 
-    async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64> {
-        self.one_row("count bots", query!(COUNT, world, now)).await
+    async fn bots_count(&self, world: &Slug, expired_before: DateTime<Utc>) -> PortResult<u64> {
+        self.one_row("count bots", query!(COUNT, world, expired_before))
+            .await
     }
 
     async fn record_in_flight(

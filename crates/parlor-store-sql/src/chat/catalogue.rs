@@ -297,7 +297,7 @@ async fn put_context(
         entry.name.to_lowercase(),
         entry.address
     );
-    let (namesake, neighbour) = tx.one_row(clashes).await?;
+    let (namesake, address_holder) = tx.one_row(clashes).await?;
     let slug_holder: Option<SlugHolder> = tx.row(query!(HOLDER, entry.world, entry.slug)).await?;
     let old_size = slug_holder.as_ref().map(|holder| holder.size);
     let totals = catalogue_quota::totals(tx, &entry.world).await?;
@@ -305,7 +305,7 @@ async fn put_context(
     let mut context = PutContext {
         existing: slug_holder,
         namesake,
-        address_holder: neighbour,
+        address_holder,
         others: totals.minus(old_size.unwrap_or_default()),
         quota_total: CatalogueSize::default(),
         owner_total: CatalogueSize::default(),

@@ -77,6 +77,7 @@ pub(super) struct RoomRevision {
 }
 
 impl RoomRevision {
+    /// Prepares the queries that store `room` with these new or changed members and lines. Revision 1 creates the room.
     pub(super) fn new<'a>(
         room: &Talk,
         members: impl IntoIterator<Item = &'a TalkMember>,

@@ -48,6 +48,7 @@ impl TalkReader for dyn Database {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Talk>> {
+        // The list has all rooms first, and then the chats.
         let (mut talks, world_and_character) = match selection {
             TalkSelection::All | TalkSelection::Rooms => {
                 (self.rooms_after(person, after).await?, None)

@@ -123,12 +123,11 @@ async fn add(
         return Err(SqlError::Refused("there is no such account".to_owned()));
     }
     let used_numbers: Vec<(u8, bool)> = tx.rows(query!(NUMBERS, WorldKey(world), owner)).await?;
-    if used_numbers
+    let at_home_count = used_numbers
         .iter()
         .filter(|(_, is_at_home)| *is_at_home)
-        .count()
-        > at_home_max
-    {
+        .count();
+    if at_home_count > at_home_max {
         return Ok(false);
     }
     // Runaways keep their numbers, so they count against the limit too.

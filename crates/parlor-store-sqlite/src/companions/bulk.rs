@@ -182,6 +182,7 @@ impl<'a> BulkStatements<'a> {
         Ok(changed > 0)
     }
 
+    /// Writes a finished conversation with its lines and participants, and pays its owner the coins found in it.
     fn add_conversation(&mut self, owner: Uuid, conversation: &BulkConversation) -> Result<()> {
         let names: Vec<String> = conversation
             .participants
@@ -220,6 +221,15 @@ impl<'a> BulkStatements<'a> {
             self.next_seq += 1;
         }
 
+        self.add_participants(conversation_seq, conversation)?;
+        self.pay_found_coins(owner, conversation)
+    }
+
+    fn add_participants(
+        &mut self,
+        conversation_seq: i64,
+        conversation: &BulkConversation,
+    ) -> Result<()> {
         for (position, participant) in (0_i64..).zip(&conversation.participants) {
             self.participant.execute(params![
                 conversation_seq,
@@ -232,13 +242,17 @@ impl<'a> BulkStatements<'a> {
                 participant.mood_after,
             ])?;
         }
+        Ok(())
+    }
 
-        if conversation.details.coins > 0 {
+    /// Records a payment of the conversation's coins, if it has any, and adds them to the owner's balance.
+    fn pay_found_coins(&self, owner: Uuid, conversation: &BulkConversation) -> Result<()> {
+        let coins = conversation.details.coins;
+        if coins > 0 {
             let key = format!("found {}", conversation.id);
-            let values = params![owner, key, conversation.details.coins, self.run.at];
-            self.conn.run(PAID, values)?;
             self.conn
-                .run(COINS, params![owner, conversation.details.coins])?;
+                .run(PAID, params![owner, key, coins, self.run.at])?;
+            self.conn.run(COINS, params![owner, coins])?;
         }
         Ok(())
     }

@@ -224,7 +224,7 @@ fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
 
     let ordinal: i64 = conn.one_row(ORDINAL, params![world], first)?;
     let id = run.id(ordinal.unsigned_abs());
-    let planned = create_batches(conn, world, id, run)?;
+    let household_count = create_batches(conn, world, id, run)?;
     let values = params![
         id,
         world,
@@ -233,7 +233,7 @@ fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
         run.at,
         run.due_at,
         run.percent,
-        planned,
+        household_count,
     ];
     conn.run(BEGIN, values)?;
     require_run(conn, id)
@@ -249,7 +249,7 @@ fn people_max(run: &NewCompanionRun) -> i64 {
 fn create_batches(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result<i64> {
     let mut people = conn.prepare_cached(PEOPLE)?;
     let mut insert_batch = conn.prepare_cached(BATCH)?;
-    let mut planned = 0_i64;
+    let mut household_count = 0_i64;
     let mut batch_number = 0_i64;
     let mut batch_size = 0_u32;
     // The first and the last owner of the batch that is being filled.
@@ -261,7 +261,7 @@ fn create_batches(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun
         let first_owner = bounds.map_or(owner, |(first, _)| first);
         bounds = Some((first_owner, owner));
         batch_size += 1;
-        planned += 1;
+        household_count += 1;
         if batch_size == run.batch_size.max(1)
             && let Some((first, last)) = bounds.take()
         {
@@ -274,7 +274,7 @@ fn create_batches(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun
     if let Some((first, last)) = bounds {
         insert_batch.execute(params![id, batch_number, first, last])?;
     }
-    Ok(planned)
+    Ok(household_count)
 }
 
 /// The households of the owners from `first` to `last`, with their companions.

@@ -252,15 +252,7 @@ fn write_step(
         return Ok(CommitOutcome::Stale);
     };
 
-    let mut created_closed = Vec::new();
-    for (conversation, participants) in &step.opened {
-        let inserted = insert_conversation(tx, conversation, participants)?;
-        if let Some((seq, world)) = inserted
-            && let Some(ended_at) = conversation.ended_at
-        {
-            created_closed.push((seq, world, conversation.exchanges, ended_at));
-        }
-    }
+    let created_closed = open_conversations(tx, step)?;
 
     for (message_index, encoded) in step.messages.iter().enumerate() {
         if let Some((order, position)) =
@@ -281,17 +273,18 @@ fn write_step(
         close_at,
     } = passed_guard
     {
-        let exchanges = state.exchanges + 1;
-        statements.advance.execute(params![state.seq, exchanges])?;
-        if let Some(time) = close_at {
-            close(tx, state.seq, state.world, exchanges, time)?;
-            tracing::trace!(conversation.id = %id, "closed by its last line");
-        }
+        advance_conversation(tx, statements, id, state, close_at)?;
     }
 
     // Close the conversations that were created closed, because their first line is also their last.
-    for (seq, world, exchanges, ended_at) in created_closed {
-        close(tx, seq, world, exchanges, ended_at)?;
+    for closing in created_closed {
+        close(
+            tx,
+            closing.seq,
+            closing.world,
+            closing.exchanges,
+            closing.ended_at,
+        )?;
     }
 
     if let Guard::Travel {
@@ -311,6 +304,50 @@ fn write_step(
     Ok(CommitOutcome::Applied)
 }
 
+/// A new conversation that has already ended. Its end is logged after its messages.
+struct PendingClose {
+    seq: i64,
+    world: i64,
+    exchanges: u32,
+    ended_at: DateTime<Utc>,
+}
+
+/// Inserts those of the step's conversations that don't exist yet, and returns the ones that have already ended.
+fn open_conversations(tx: &mut Tx<'_>, step: &EncodedStep) -> Result<Vec<PendingClose>> {
+    let mut created_closed = Vec::new();
+    for (conversation, participants) in &step.opened {
+        let inserted = insert_conversation(tx, conversation, participants)?;
+        if let Some((seq, world)) = inserted
+            && let Some(ended_at) = conversation.ended_at
+        {
+            created_closed.push(PendingClose {
+                seq,
+                world,
+                exchanges: conversation.exchanges,
+                ended_at,
+            });
+        }
+    }
+    Ok(created_closed)
+}
+
+/// Counts one more exchange in a conversation, and closes it if `close_at` is given.
+fn advance_conversation(
+    tx: &mut Tx<'_>,
+    statements: &mut CommitStatements<'_>,
+    id: ConversationId,
+    state: ConversationState,
+    close_at: Option<DateTime<Utc>>,
+) -> Result<()> {
+    let exchanges = state.exchanges + 1;
+    statements.advance.execute(params![state.seq, exchanges])?;
+    if let Some(time) = close_at {
+        close(tx, state.seq, state.world, exchanges, time)?;
+        tracing::trace!(conversation.id = %id, "closed by its last line");
+    }
+    Ok(())
+}
+
 /// A guard that held, with the state of its conversation before the step.
 #[derive(Clone, Copy)]
 enum PassedGuard {
@@ -327,7 +364,7 @@ enum PassedGuard {
     },
 }
 
-/// `None` when the guard does not hold.
+/// Checks a step's guard, and returns what the check has read for the writes that follow. `None` if it does not hold.
 fn check_guard(
     statements: &mut CommitStatements<'_>,
     tx: &Tx<'_>,
@@ -364,26 +401,20 @@ fn check_guard(
             arrives,
             ..
         } => {
-            let holds = match find_world(tx.conn, world.as_str())? {
-                Some(world) => arrivals::travel_guard_holds(
-                    tx.conn,
-                    world,
-                    run,
-                    arrives.as_ref(),
-                    &step.moves,
-                )?,
-                None => false,
+            let Some(world) = find_world(tx.conn, world.as_str())? else {
+                return Ok(None);
             };
+            let holds =
+                arrivals::travel_guard_holds(tx.conn, world, run, arrives.as_ref(), &step.moves)?;
             Ok(holds.then_some(PassedGuard::Free))
         }
 
         Guard::Aside {
             conversation: id,
-            allows_closed: late,
+            allows_closed,
         } => {
-            // A late aside may also go into a conversation that has closed.
             let state = statements.find(id)?;
-            let Some(state) = state.filter(|state| late || state.is_active()) else {
+            let Some(state) = state.filter(|state| allows_closed || state.is_active()) else {
                 return Ok(None);
             };
             for encoded in &step.messages {
@@ -474,21 +505,9 @@ fn insert_message(
         }
         // No guard covers this message's conversation, so the message itself is checked for being a duplicate.
         _ => {
-            let state = statements.find(message.conversation_id)?.ok_or_else(|| {
-                Fault::Refused(format!(
-                    "message {} belongs to conversation {}, which was never opened",
-                    message.id, message.conversation_id
-                ))
-            })?;
-            if tx.exists(FIND_MESSAGE, params![state.seq, message.id])? {
+            let Some((state, position)) = check_unguarded(tx, statements, step, message)? else {
                 return Ok(None);
-            }
-            // A new conversation's count already includes its first line.
-            let opens_conversation = step
-                .opened
-                .iter()
-                .any(|(conversation, _)| conversation.id == message.conversation_id);
-            let position = (opens_conversation && state.message_count() == 1).then_some(1);
+            };
             (state, message.order, position)
         }
     };
@@ -514,6 +533,33 @@ fn insert_message(
         message.quarrel,
     ])?;
     Ok(Some((order, position)))
+}
+
+/// Looks up the conversation of a message that no guard covers. Also returns the message's position, which is known
+/// only for the first line of a conversation that `step` opens. Returns `None` if the message already exists.
+fn check_unguarded(
+    tx: &Tx<'_>,
+    statements: &mut CommitStatements<'_>,
+    step: &EncodedStep,
+    message: &Message,
+) -> Result<Option<(ConversationState, Option<i64>)>> {
+    let state = statements.find(message.conversation_id)?.ok_or_else(|| {
+        Fault::Refused(format!(
+            "message {} belongs to conversation {}, which was never opened",
+            message.id, message.conversation_id
+        ))
+    })?;
+    if tx.exists(FIND_MESSAGE, params![state.seq, message.id])? {
+        return Ok(None);
+    }
+
+    // A new conversation's count already includes its first line.
+    let opens_conversation = step
+        .opened
+        .iter()
+        .any(|(conversation, _)| conversation.id == message.conversation_id);
+    let position = (opens_conversation && state.message_count() == 1).then_some(1);
+    Ok(Some((state, position)))
 }
 
 /// Puts a row into the outbox, as taken or parked according to the row.

@@ -65,6 +65,26 @@ pub(crate) fn conversations_query(
         Value::from(limit_plus_one(limit)),
     ];
 
+    let conditions = filter_conditions(filter, &mut values);
+
+    let Some(name) = &filter.participant else {
+        let sql = format!(
+            "SELECT {CONVERSATION} FROM conversations AS c CROSS JOIN worlds AS w ON w.id = c.world
+             WHERE c.seq < ?1{conditions} ORDER BY c.seq DESC LIMIT ?2"
+        );
+        return (sql, values);
+    };
+
+    // Names are stored one per line, so a name with a line feed could match two neighbours. A lone line feed matches
+    // nobody.
+    let name = if name.contains('\n') { "\n" } else { name };
+    values.push(name.to_owned().into());
+    (participant_query(&conditions, values.len()), values)
+}
+
+/// The SQL for all of a filter except its participant, each condition beginning with ` AND`. The parameters are appended
+/// to `values`, and numbered by their position there.
+fn filter_conditions(filter: &ConversationFilter, values: &mut Vec<Value>) -> String {
     let mut conditions = String::new();
     let mut add_condition = |condition: &str, value: Value| {
         values.push(value);
@@ -97,19 +117,7 @@ pub(crate) fn conversations_query(
         ));
     }
 
-    let Some(name) = &filter.participant else {
-        let sql = format!(
-            "SELECT {CONVERSATION} FROM conversations AS c CROSS JOIN worlds AS w ON w.id = c.world
-             WHERE c.seq < ?1{conditions} ORDER BY c.seq DESC LIMIT ?2"
-        );
-        return (sql, values);
-    };
-
-    // Names are stored one per line, so a name with a line feed could match two neighbours. A lone line feed matches
-    // nobody.
-    let name = if name.contains('\n') { "\n" } else { name };
-    values.push(name.to_owned().into());
-    (participant_query(&conditions, values.len()), values)
+    conditions
 }
 
 /// Searches the newest conversations for a participant. Also returns the last row scanned, whatever its

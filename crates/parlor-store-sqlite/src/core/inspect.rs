@@ -81,6 +81,7 @@ impl Inspection for SqliteStore {
     }
 }
 
+/// Reads a message with its audience and timings. Without `within`, only the newest messages are searched.
 fn inspect(
     conn: &Connection,
     id: MessageId,

@@ -134,6 +134,7 @@ fn search_range(conn: &Connection, lines: u64, before: i64) -> Result<(i64, i64)
     Ok((start.unwrap_or(0), end))
 }
 
+/// A page of the lines that contain all of the question's words, each with its conversation.
 fn search(
     conn: &Connection,
     question: &SearchRequest,
@@ -142,6 +143,7 @@ fn search(
 ) -> Result<Page<SearchResult>> {
     let (query_words, volume) = count_in_all_worlds(conn, question)?;
     let rarest_word_lines = query_words.iter().map(|word| word.lines).min().unwrap_or(0);
+    // A hit must contain every word, so there is none if one word never occurs.
     if rarest_word_lines == 0 || limit == 0 {
         return Ok(Page::empty());
     }

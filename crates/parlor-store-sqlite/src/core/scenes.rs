@@ -75,6 +75,8 @@ impl StepStore for SqliteStore {
     }
 }
 
+/// Loads each request's scene, from the cache if possible, with the older lines that its viewer recalls. A scene is
+/// `None` if its conversation doesn't exist.
 fn scenes(
     conn: &Connection,
     recent: &RecentMessages,

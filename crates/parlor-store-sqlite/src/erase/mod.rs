@@ -179,6 +179,7 @@ impl EraseTask {
 
     /// Carries out the due requests of all processes.
     fn erase(&mut self) -> Result<Erasure> {
+        // A request is identified by the time at which it was made.
         let oldest: Option<i64> = self.conn.one_row(OLDEST, [], first)?;
         let latest: Option<i64> = self.conn.one_row(LATEST, [], first)?;
         let (Some(oldest), Some(latest)) = (oldest, latest) else {
@@ -194,18 +195,8 @@ impl EraseTask {
 
         // Don't rewrite twice for one request. While a reader holds the log, that would only make the log longer.
         if self.file_rewritten_for < oldest {
-            let bytes = self.conn.one_row(BYTES, [], first::<i64>)?.unsigned_abs();
-            let waited_micros = codec::micros(self.clock.now()).saturating_sub(oldest);
-            let waited = Duration::from_micros(waited_micros.try_into().unwrap_or_default());
-            if schedule::rewrite(bytes, waited) == Rewrite::Later {
-                return Ok(Erasure::Done);
-            }
-            let rest = self.rests_until.saturating_duration_since(Instant::now());
-            if !rest.is_zero() {
-                return Ok(Erasure::Resting(rest));
-            }
-            if !self.rewrite(bytes) {
-                return Ok(Erasure::Blocked);
+            if let Some(postponement) = self.rewrite_if_due(oldest)? {
+                return Ok(postponement);
             }
             self.file_rewritten_for = latest;
         }
@@ -217,6 +208,8 @@ impl EraseTask {
         let guard = self.write_lock.lock();
         self.conn.run(DONE, params![self.file_rewritten_for])?;
         drop(guard);
+
+        // Requests that were made after the rewrite need another round.
         let has_covered_all = self.file_rewritten_for == latest;
         self.log_emptied_for = 0;
         self.file_rewritten_for = 0;
@@ -225,6 +218,25 @@ impl EraseTask {
         } else {
             Erasure::Resting(RETRY_DELAY)
         })
+    }
+
+    /// Rewrites the file for a request made at `requested_micros`. Returns `None` once that is done. Otherwise it returns
+    /// the outcome of this round: the rewrite is not due yet, has to wait, or is blocked.
+    fn rewrite_if_due(&mut self, requested_micros: i64) -> Result<Option<Erasure>> {
+        let bytes = self.conn.one_row(BYTES, [], first::<i64>)?.unsigned_abs();
+        let waited_micros = codec::micros(self.clock.now()).saturating_sub(requested_micros);
+        let waited = Duration::from_micros(waited_micros.try_into().unwrap_or_default());
+        if schedule::rewrite(bytes, waited) == Rewrite::Later {
+            return Ok(Some(Erasure::Done));
+        }
+        let rest = self.rests_until.saturating_duration_since(Instant::now());
+        if !rest.is_zero() {
+            return Ok(Some(Erasure::Resting(rest)));
+        }
+        if !self.rewrite(bytes) {
+            return Ok(Some(Erasure::Blocked));
+        }
+        Ok(None)
     }
 
     /// Rewrites the whole file while other writers wait. Returns false if that failed.

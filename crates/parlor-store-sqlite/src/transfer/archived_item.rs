@@ -338,6 +338,7 @@ fn link_post(world: &Slug, rows: &mut ItemRows) -> Option<()> {
     Some(())
 }
 
+/// Adds the columns of a move that only PostgreSQL has, from the move's JSON, and links its travellers to it by id.
 fn link_move(rows: &mut ItemRows) -> Option<()> {
     let move_row = main_row(rows, HistoryKind::Moves)?.clone();
     let data: Value = serde_json::from_str(move_row["data"].as_str()?).ok()?;

@@ -12,7 +12,8 @@ use std::path::Path;
 use std::sync::Arc;
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
-/// Tables that stay empty.
+/// PostgreSQL's tables for which nothing is exported. The first three are the word index, which servers rebuild.
+/// `outbox_bundles` has no counterpart in SQLite, where all unsent envelopes are rows of `outbox`.
 const LEFT_EMPTY: [&str; 4] = [
     "line_words",
     "word_counts",
@@ -68,6 +69,7 @@ impl TableSource for PostgresRows {
     }
 }
 
+/// Sends a table's rows in the text format of PostgreSQL's `COPY`, in pieces of whole rows.
 fn send_rows(
     conn: &Connection,
     table: &TableShape,

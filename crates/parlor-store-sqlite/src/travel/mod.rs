@@ -101,6 +101,8 @@ impl SqliteStore {
     }
 }
 
+/// Reads the state of the request's world, who is at or arriving at its place, and the crowd sizes that it asks for.
+/// The record stays incomplete if the world is unknown or has no run.
 fn read_place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
     let mut record = PlaceRecord::default();
     let world_row = conn.row(
@@ -124,27 +126,7 @@ fn read_place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> 
     record.run = Some(run);
 
     if let Some(id) = &request.arrival {
-        let arriving_move = conn.row(
-            "SELECT id, data, state, arrived_at FROM moves WHERE id = ?1",
-            params![id],
-            read_move,
-        )?;
-        record.arrival = arriving_move.as_ref().map(|made| made.state);
-        // The group has been relieved if it went on from elsewhere while this move was still in transit.
-        record.group_has_moved_on =
-            record.arrival == Some(MoveState::Sent) && move_exists(conn, &Move::onward_id(*id))?;
-        let in_transit = arriving_move.filter(|made| made.state == MoveState::Sent);
-        let mut arriving = conn.prepare_cached(ARRIVING)?;
-        for character in in_transit.iter().flat_map(|made| &made.characters) {
-            let values = params![world, character.slug, id];
-            let occupant = arriving.query_row(values, |row| {
-                Ok(Occupant {
-                    arriving: true,
-                    ..read_occupant(row)?
-                })
-            });
-            record.occupants.extend(occupant.optional()?);
-        }
+        read_arrival(conn, world, id, &mut record)?;
     }
 
     let values = params![world, request.place, run, OCCUPANTS_MAX];
@@ -160,6 +142,38 @@ fn read_place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> 
         record.crowd_sizes.push(crowd.query_row(values, first)?);
     }
     Ok(record)
+}
+
+/// Adds the state of the arriving move `id` to `record`. If it is still in transit, its travellers join the occupants.
+fn read_arrival(
+    conn: &Connection,
+    world: i64,
+    id: &EventId,
+    record: &mut PlaceRecord,
+) -> Result<()> {
+    let arriving_move = conn.row(
+        "SELECT id, data, state, arrived_at FROM moves WHERE id = ?1",
+        params![id],
+        read_move,
+    )?;
+    record.arrival = arriving_move.as_ref().map(|made| made.state);
+    // The group may have gone on from elsewhere while this move was still in transit.
+    record.group_has_moved_on =
+        record.arrival == Some(MoveState::Sent) && move_exists(conn, &Move::onward_id(*id))?;
+
+    let in_transit = arriving_move.filter(|made| made.state == MoveState::Sent);
+    let mut arriving = conn.prepare_cached(ARRIVING)?;
+    for character in in_transit.iter().flat_map(|made| &made.characters) {
+        let values = params![world, character.slug, id];
+        let occupant = arriving.query_row(values, |row| {
+            Ok(Occupant {
+                arriving: true,
+                ..read_occupant(row)?
+            })
+        });
+        record.occupants.extend(occupant.optional()?);
+    }
+    Ok(())
 }
 
 /// Reads a row of [`HERE`] or [`ARRIVING`], as somebody who is already at the place.

@@ -54,19 +54,14 @@ pub(super) async fn load(
     if !current_talks.shared_rooms.is_empty() {
         let changed_lines = current_talks.changed_shared_lines(tx).await?;
         abandon_since_save(&mut content, &changed_lines, choice.now);
-
-        // The current withholding marks stay, since they may withhold answers that drew on what somebody else has taken
-        // back.
-        let marks: Vec<(Slug, NotebookMark)> =
-            tx.rows(query!(MARKS, player.owner, player.world)).await?;
-        let withholding = marks.into_iter().filter(|(_, mark)| mark.is_withholding());
-        content.marks.extend(withholding);
+        keep_withholding_marks(tx, player, &mut content).await?;
     }
 
     let deleted_chats = delete_talks(tx, &current_talks).await;
     let erases_old_state = true;
     write_state(tx, player, &content.playthrough, erases_old_state).await;
-    restore_memories(tx, player, &mut content).await;
+    restore_memories(tx, player, &content).await;
+    restore_marks(tx, player, &mut content.marks).await;
     for chat in content.chats {
         restore_chat(tx, player, &current_talks.username, chat, choice.now).await;
     }
@@ -79,6 +74,20 @@ pub(super) async fn load(
         talks,
         deleted_chats,
     }))
+}
+
+/// Adds the player's current withholding marks to `content`. They outlast a load, since they may withhold answers that
+/// drew on what somebody else has taken back.
+async fn keep_withholding_marks(
+    tx: &SqlTransaction,
+    player: &WorldPlayer,
+    content: &mut SaveContent,
+) -> SqlResult<()> {
+    let marks: Vec<(Slug, NotebookMark)> =
+        tx.rows(query!(MARKS, player.owner, player.world)).await?;
+    let withholding = marks.into_iter().filter(|(_, mark)| mark.is_withholding());
+    content.marks.extend(withholding);
+    Ok(())
 }
 
 /// Marks as abandoned what has happened since the save in rooms with other people. An older line that has been changed
@@ -140,7 +149,8 @@ async fn delete_talks(tx: &SqlTransaction, talks: &LockedTalks) -> Vec<Conversat
     chats
 }
 
-async fn restore_memories(tx: &SqlTransaction, player: &WorldPlayer, content: &mut SaveContent) {
+/// Replaces what the world's characters remember of the player with the save's memories.
+async fn restore_memories(tx: &SqlTransaction, player: &WorldPlayer, content: &SaveContent) {
     let never = DateTime::<Utc>::default();
     tx.run(query!(CLEAR_MEMORIES, player.owner, player.world, never).erasing())
         .await;
@@ -157,10 +167,17 @@ async fn restore_memories(tx: &SqlTransaction, player: &WorldPlayer, content: &m
         );
         tx.run(add).await;
     }
+}
 
+/// Replaces the marks in the player's notebooks with `marks`, each of which comes with its notebook's character.
+async fn restore_marks(
+    tx: &SqlTransaction,
+    player: &WorldPlayer,
+    marks: &mut Vec<(Slug, NotebookMark)>,
+) {
     tx.run(query!(CLEAR_MARKS, player.owner, player.world).erasing())
         .await;
-    let marks = &mut content.marks;
+
     // `load` may have added marks that the save has too, and one statement can't write a row twice.
     marks.sort_by_key(|(character, mark)| (character.clone(), mark.key.0));
     marks.dedup_by_key(|(character, mark)| (character.clone(), mark.key));
@@ -181,6 +198,7 @@ async fn restore_memories(tx: &SqlTransaction, player: &WorldPlayer, content: &m
     }
 }
 
+/// Stores a saved chat with its lines, as a session that was closed at `now`.
 async fn restore_chat(
     tx: &SqlTransaction,
     player: &WorldPlayer,

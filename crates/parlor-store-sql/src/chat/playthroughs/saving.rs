@@ -31,6 +31,7 @@ statements! {
     KEEP = "INSERT INTO saves (owner, world, name, saved_at, lines, bytes, content) VALUES ($1, $2, $3, $4, $5, $6, $7)";
 }
 
+/// Stores the player's own talks, memories and state as a save, unless that would exceed a limit on saves.
 pub(super) async fn save(
     tx: &SqlTransaction,
     player: &WorldPlayer,
@@ -46,36 +47,11 @@ pub(super) async fn save(
     }
 
     let changed_lines = talks.changed_shared_lines(tx).await?;
-    let mut reader = SaveReader { tx, bytes: 0 };
-    let mut content = SaveContent {
-        data: save.data,
-        playthrough: read_state(tx, player).await?,
-        memories: tx
-            .rows(query!(MEMORIES, player.owner, player.world))
-            .await?,
-        marks: tx.rows(query!(MARKS, player.owner, player.world)).await?,
-        ..SaveContent::default()
-    };
-    for chat in talks.chats {
-        content.chats.push(reader.read_chat(chat).await?);
-    }
-    for room in talks.own_rooms {
-        content.rooms.push(reader.read_room(room).await?);
-    }
-    if reader.is_over_limit() {
+    let Some(mut content) = copy_playthrough(tx, player, talks).await? else {
         return Ok(Err(PlaythroughRefusal::TooLarge));
-    }
-
-    // The revisions in the player's own rooms are noted too, since such a room may have another person when the save is
-    // loaded.
-    content.revisions = content
-        .rooms
-        .iter()
-        .flat_map(|room| &room.lines)
-        .filter(|line| line.changes.revision > 0)
-        .chain(&changed_lines)
-        .map(|line| (line.id, line.changes.revision))
-        .collect();
+    };
+    content.data = save.data;
+    note_revisions(&mut content, &changed_lines);
     content.through = content.line_times().fold(save.at, Ord::max);
 
     let json = serde_json::to_string(&content).map_err(SqlError::unreadable)?;
@@ -95,6 +71,46 @@ pub(super) async fn save(
     };
     write_save(tx, player, &listed, &json).await;
     Ok(Ok(listed))
+}
+
+/// Reads the player's state, memories and own talks. Returns `None` if their lines are too large for a save.
+async fn copy_playthrough(
+    tx: &SqlTransaction,
+    player: &WorldPlayer,
+    talks: LockedTalks,
+) -> SqlResult<Option<SaveContent>> {
+    let mut reader = SaveReader { tx, bytes: 0 };
+    let mut content = SaveContent {
+        playthrough: read_state(tx, player).await?,
+        memories: tx
+            .rows(query!(MEMORIES, player.owner, player.world))
+            .await?,
+        marks: tx.rows(query!(MARKS, player.owner, player.world)).await?,
+        ..SaveContent::default()
+    };
+    for chat in talks.chats {
+        content.chats.push(reader.read_chat(chat).await?);
+    }
+    for room in talks.own_rooms {
+        content.rooms.push(reader.read_room(room).await?);
+    }
+    if reader.is_over_limit() {
+        return Ok(None);
+    }
+    Ok(Some(content))
+}
+
+/// Records the revision of each changed line, in the shared rooms and in the player's own. The latter are included
+/// because such a room may have another person when the save is loaded.
+fn note_revisions(content: &mut SaveContent, changed_shared_lines: &[TalkLine]) {
+    content.revisions = content
+        .rooms
+        .iter()
+        .flat_map(|room| &room.lines)
+        .filter(|line| line.changes.revision > 0)
+        .chain(changed_shared_lines)
+        .map(|line| (line.id, line.changes.revision))
+        .collect();
 }
 
 async fn write_save(tx: &SqlTransaction, player: &WorldPlayer, save: &ListedSave, json: &str) {
@@ -130,6 +146,7 @@ impl SaveReader<'_> {
         self.bytes += BYTES_PER_LINE_MIN + text.len() + versions;
     }
 
+    /// Reads a chat with its lines. It stops early once the save is too large, which the caller then refuses.
     async fn read_chat(&mut self, chat: Session) -> SqlResult<SavedChat> {
         let mut lines = Vec::new();
         // A chat's lines are numbered without gaps, so they can be paged by counting.

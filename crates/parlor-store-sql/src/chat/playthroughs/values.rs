@@ -8,9 +8,9 @@ use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
-use parlor_model::ConversationId;
 use parlor_model::talks::plot::{ValueRules, ValuedLine};
 use parlor_model::talks::talk::TalkMember;
+use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::room_store::RoomCommit;
@@ -19,6 +19,7 @@ use parlor_ports::sessions::{AppendResult, NewLine};
 use parlor_ports::value_writes::{Bounded, SetValuesResult, ValueSetting, ValueWrites};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use uuid::Uuid;
 
 statements! {
     PLAYER_OF_CHAT = "SELECT owner, world FROM sessions WHERE id = $1";
@@ -106,18 +107,7 @@ impl ValueWrites for dyn Database {
         let rules = rules.clone();
         self.transaction("store rooms and values", move |tx| async move {
             let (commits, members) = &*commits_and_members;
-            let mut by_player: BTreeMap<_, Vec<_>> = BTreeMap::new();
-            for RoomCommit { room, lines } in commits {
-                for line in lines {
-                    let valued = ValuedLine::of(room.id, line);
-                    if let Some(owner) = line.account
-                        && valued.changes_values()
-                    {
-                        let player = (owner, room.world.clone());
-                        by_player.entry(player).or_default().push(valued);
-                    }
-                }
-            }
+            let by_player = valued_lines_by_player(commits);
 
             // Players are locked before their talks, as they are for saving and loading.
             for (owner, _) in by_player.keys() {
@@ -173,6 +163,23 @@ impl ValueWrites for dyn Database {
         })
         .await
     }
+}
+
+/// The lines of `commits` that change values, by the account and the world of the player whose values they change.
+fn valued_lines_by_player(commits: &[RoomCommit]) -> BTreeMap<(Uuid, Slug), Vec<ValuedLine<'_>>> {
+    let mut by_player: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for RoomCommit { room, lines } in commits {
+        for line in lines {
+            let valued = ValuedLine::of(room.id, line);
+            if let Some(owner) = line.account
+                && valued.changes_values()
+            {
+                let player = (owner, room.world.clone());
+                by_player.entry(player).or_default().push(valued);
+            }
+        }
+    }
+    by_player
 }
 
 /// Locks the owner of a chat. Returns `None` if the chat is gone.
