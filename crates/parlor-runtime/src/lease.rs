@@ -233,7 +233,7 @@ impl HeldLease {
     where
         F: Future<Output = PortResult<bool>>,
     {
-        let mut was_written = true;
+        let mut was_previous_written = true;
         loop {
             let began = Instant::now();
             let now = clock.now();
@@ -248,13 +248,13 @@ impl HeldLease {
                 Ok(is_held) => self.note_renewal(now, *is_held),
                 Err(error) => {
                     // Only the first of several failures in a row is logged.
-                    if was_written {
+                    if was_previous_written {
                         tracing::warn!(%error, "a lease can't be renewed yet");
                     }
                     pause = pause.min(RENEW_AGAIN_AFTER);
                 }
             }
-            was_written = written.is_ok();
+            was_previous_written = written.is_ok();
             sleep_until(began + pause).await;
         }
     }

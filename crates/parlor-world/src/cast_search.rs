@@ -92,6 +92,7 @@ impl CastSearch {
         }
     }
 
+    /// The characters that have all the tags and words, most relevant first, and their tags, most frequent first.
     pub fn run<'a>(&self, listed: Vec<ListedCharacter<'a>>) -> CastFindings<'a> {
         let mut matches = Vec::new();
         // For each search key: the tag as it was first spelled, and how many matches have it.

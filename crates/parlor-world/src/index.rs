@@ -21,6 +21,7 @@ pub struct CastIndex {
 }
 
 impl CastIndex {
+    /// Indexes a cast. A character that is scoped to its owner is found by neither name nor address.
     pub(super) fn of(cast: &[Arc<Character>]) -> Self {
         let mut index = Self {
             by_slug: cast

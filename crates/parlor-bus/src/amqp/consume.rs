@@ -61,6 +61,7 @@ enum ConsumerEvent {
 }
 
 impl AmqpSubscription {
+    /// Subscribes and tries to start consuming. An unavailable broker is not an error here, but a lasting refusal is.
     pub(super) async fn open(core: &Arc<AmqpState>, options: SubscribeOptions) -> PortResult<Self> {
         check_declared(core, &options.inboxes)?;
         let settler = Arc::new(AmqpSettler {
@@ -344,6 +345,7 @@ async fn consume(
     .map_err(|error| lapin::Error::from(io::Error::other(error)))?
 }
 
+/// Opens a channel for this subscription alone, and starts a consumer on it for each of its inboxes.
 async fn consume_dedicated(
     epoch: u64,
     connection: &Arc<AmqpConnection>,

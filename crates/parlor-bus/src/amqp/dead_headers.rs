@@ -65,6 +65,12 @@ impl DeadMark {
             });
         }
 
+        Self::from_broker_headers(message, now)
+    }
+
+    /// Reads the first entry of the header in which the broker records why it dead-lettered a message. `now` is used if
+    /// the entry has no time.
+    fn from_broker_headers(message: &AmqpMessage, now: DateTime<Utc>) -> Option<Self> {
         let AMQPValue::FieldArray(deaths) = message.header(BROKER_DEATH)? else {
             return None;
         };

@@ -219,22 +219,7 @@ impl<'a> DeadLetterBrowser<'a> {
             return Ok(());
         };
 
-        let mut key_counts: HashMap<LetterKey, u32> = HashMap::new();
-        for key in self.held.iter().filter_map(UnackedLetter::key) {
-            *key_counts.entry(key).or_default() += 1;
-        }
-        let copies: Vec<_> = self
-            .held
-            .iter()
-            .map(|letter: &UnackedLetter| {
-                // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
-                let unique_key = letter.key().filter(|key| key_counts.get(key) == Some(&1));
-                let name = unique_key.as_ref().map(|(_, name)| name.as_str());
-                let message = dead_headers::copy(&letter.message, name);
-                OutgoingMessage::to_queue(self.queue.clone(), message)
-            })
-            .collect();
-
+        let copies = self.copies_of_held();
         for sent in publish::send(self.connection, &copies).await {
             match sent {
                 PublishResult::Confirmed => {}
@@ -254,6 +239,24 @@ impl<'a> DeadLetterBrowser<'a> {
         }
         self.held_bytes = 0;
         Ok(())
+    }
+
+    /// A copy of each held letter, addressed to the queue. A copy names its original, if that name is unique.
+    fn copies_of_held(&self) -> Vec<OutgoingMessage> {
+        let mut key_counts: HashMap<LetterKey, u32> = HashMap::new();
+        for key in self.held.iter().filter_map(UnackedLetter::key) {
+            *key_counts.entry(key).or_default() += 1;
+        }
+        self.held
+            .iter()
+            .map(|letter: &UnackedLetter| {
+                // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
+                let unique_key = letter.key().filter(|key| key_counts.get(key) == Some(&1));
+                let name = unique_key.as_ref().map(|(_, name)| name.as_str());
+                let message = dead_headers::copy(&letter.message, name);
+                OutgoingMessage::to_queue(self.queue.clone(), message)
+            })
+            .collect()
     }
 
     async fn acknowledge(&self, frame: AckFrame) -> PortResult<()> {

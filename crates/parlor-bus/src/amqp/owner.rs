@@ -47,22 +47,26 @@ pub(super) async fn claim(
     }
 
     if store.is_ephemeral {
-        // The broker deletes an exclusive queue with its connection, and then the auto-delete exchange too.
-        let options = QueueDeclareOptions::exclusive();
-        let queue = channel
-            .queue_declare(short(""), options, FieldTable::default())
-            .await
-            .map_err(failed)?;
-        let name = queue.name().clone();
-        let key = short("");
-        let options = QueueBindOptions::default();
-        let arguments = FieldTable::default();
-        channel
-            .queue_bind(name, short(mark), key, options, arguments)
-            .await
-            .map_err(failed)?;
+        tie_to_connection(&channel, mark).await.map_err(failed)?;
     }
     Ok(Ownership::Ours)
+}
+
+/// Binds the auto-delete exchange `mark` to an exclusive queue. The broker deletes that queue with its connection, and
+/// then the exchange too.
+async fn tie_to_connection(channel: &lapin::Channel, mark: &str) -> lapin::Result<()> {
+    // With an empty name, the broker chooses one.
+    let options = QueueDeclareOptions::exclusive();
+    let queue = channel
+        .queue_declare(short(""), options, FieldTable::default())
+        .await?;
+    let name = queue.name().clone();
+    let key = short("");
+    let options = QueueBindOptions::default();
+    let arguments = FieldTable::default();
+    channel
+        .queue_bind(name, short(mark), key, options, arguments)
+        .await
 }
 
 /// [`parlor_ports::bus::Bus::owner`].

@@ -63,6 +63,7 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
         return results;
     }
 
+    // A permanent inbox that turns out to be missing is declared again. Any other is reported as absent.
     let is_permanent = |index: usize| core.topologies.lock().is_permanent(&batch[index].inbox);
     let outcomes = match core.connection().await {
         Ok(connection) => {
@@ -151,6 +152,7 @@ pub(super) async fn send(
     outcomes
 }
 
+/// Sends these messages and waits for the broker's confirms. Returns one result for each message.
 async fn send_part(
     connection: &AmqpConnection,
     publisher: &Publisher,
@@ -179,6 +181,16 @@ async fn send_part(
         }
     }
 
+    mark_unroutable(&mut outcomes, part, &returned);
+    Ok(outcomes)
+}
+
+/// Overrides the outcome of each message that the broker has returned. `returned` has their routing keys and ids.
+fn mark_unroutable(
+    outcomes: &mut [PublishResult],
+    part: &[OutgoingMessage],
+    returned: &HashSet<(ShortString, Option<ShortString>)>,
+) {
     if !returned.is_empty() {
         for (outcome, outgoing) in outcomes.iter_mut().zip(part) {
             let id = outgoing.message.properties.message_id().clone();
@@ -187,7 +199,6 @@ async fn send_part(
             }
         }
     }
-    Ok(outcomes)
 }
 
 type PendingPublish<'a> = BoxFuture<'a, lapin::Result<PublisherConfirm>>;

@@ -181,6 +181,7 @@ pub(super) async fn declare(connection: &AmqpConnection, topology: &Topology) ->
         .map_err(|error| fault::declaring(topology.world.as_str(), &error))
 }
 
+/// Declares a topology's exchange, its queue of dead letters and its inboxes, on a new channel.
 async fn create_missing(connection: &AmqpConnection, topology: &Topology) -> lapin::Result<()> {
     let channel = connection.channel().await?;
 
@@ -196,12 +197,16 @@ async fn create_missing(connection: &AmqpConnection, topology: &Topology) -> lap
             .await?;
     }
     let channel = declare_dead_letters(connection, channel, topology).await?;
+    declare_inboxes(&channel, topology).await
+}
 
+/// Declares a topology's inboxes concurrently. If the broker refuses one, that refusal is the error.
+async fn declare_inboxes(channel: &Channel, topology: &Topology) -> lapin::Result<()> {
     // An error that is not a refusal is returned only if no refusal explains it.
     let other_error = Mutex::new(None);
     stream::iter(topology.inboxes.iter().map(Ok))
         .try_for_each_concurrent(DECLARING_MAX, |binding| {
-            let declaring = declare_inbox(&channel, topology, binding);
+            let declaring = declare_inbox(channel, topology, binding);
             let other_error = &other_error;
             async move {
                 match declaring.await {
@@ -278,6 +283,7 @@ pub(super) async fn delete_exchange(connection: &AmqpConnection, name: &str) -> 
         .map_err(failed)
 }
 
+/// Declares an inbox's queue, and binds it to the topology's exchange unless that is the default one.
 async fn declare_inbox(
     channel: &Channel,
     topology: &Topology,

@@ -204,6 +204,7 @@ impl Settler for EmbeddedState {
 }
 
 impl EmbeddedState {
+    /// Stores a rejected delivery as a dead letter, with the outbox row by which it can be replayed.
     async fn store_dead_letter(
         &self,
         world: Slug,

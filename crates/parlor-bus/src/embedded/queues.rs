@@ -120,19 +120,20 @@ impl Queues {
                 unsettled: 0,
                 removed: false,
             };
-            let slot = match self.free.pop() {
-                Some(slot) => {
-                    self.inboxes[slot] = inbox;
-                    slot
-                }
-                None => {
-                    self.inboxes.push(inbox);
-                    self.inboxes.len() - 1
-                }
-            };
+            let slot = self.store_in_free_slot(inbox);
             self.slots_by_name.insert(name, slot);
         }
         Ok(())
+    }
+
+    /// Puts an inbox into the slot of a removed one, or else into a new slot. Returns the slot.
+    fn store_in_free_slot(&mut self, inbox: InboxQueue) -> usize {
+        if let Some(slot) = self.free.pop() {
+            self.inboxes[slot] = inbox;
+            return slot;
+        }
+        self.inboxes.push(inbox);
+        self.inboxes.len() - 1
     }
 
     /// Removes inboxes of a world and returns the ids of the envelopes queued in them.

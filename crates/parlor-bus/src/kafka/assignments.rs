@@ -98,6 +98,7 @@ impl Assignments {
         self.handed_out_count = 0;
     }
 
+    /// Queues a polled record to be handed out, unless its offset is already known.
     pub(super) fn receive(&mut self, partition: &TopicPartition, offset: i64, record: KafkaRecord) {
         // A record for a revoked partition was already in flight. The new owner will receive it.
         let Some(&number) = self.numbers.get(partition) else {

@@ -97,6 +97,7 @@ impl KafkaSettings {
         Ok(())
     }
 
+    /// Applies one setting from the URL. Any that is not Parlor's own is passed on to the client library.
     fn set(&mut self, name: &str, value: String) -> PortResult<()> {
         match name {
             "partitions" => self.partitions = parse_count(name, &value, PARTITIONS_MAX)?,

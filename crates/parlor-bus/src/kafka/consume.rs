@@ -66,6 +66,7 @@ pub(super) struct KafkaSubscription {
 }
 
 impl KafkaSubscription {
+    /// Joins the consumer group of `options`, and starts the thread that polls for it.
     pub(super) fn open(core: &Arc<KafkaState>, options: SubscribeOptions) -> PortResult<Self> {
         core.check_open()?;
         core.topics
@@ -82,10 +83,10 @@ impl KafkaSubscription {
             group: options.group.clone(),
         });
 
-        let context = RebalanceListener(Arc::clone(&shared));
+        let listener = RebalanceListener(Arc::clone(&shared));
         let config = core.settings.consumer(&options.group);
         let consumer: BaseConsumer<RebalanceListener> = config
-            .create_with_context(context)
+            .create_with_context(listener)
             .map_err(|error| fault::creating(&error))?;
         let names: Vec<&str> = options.inboxes.iter().map(String::as_str).collect();
         let context = format!("can't consume as '{}'", options.group);
@@ -93,25 +94,34 @@ impl KafkaSubscription {
             .subscribe(&names)
             .map_err(|error| fault::from_error(&context, &error))?;
 
-        let (end_sender, end_receiver) = tokio::sync::oneshot::channel::<()>();
-        let thread_state = Arc::clone(&shared);
-        let runtime = Handle::current();
-        std::thread::Builder::new()
-            .name("kafka-consumer".to_owned())
-            .spawn(move || {
-                let _signals_end = end_sender;
-                // Dropped before the guard above, so it has left its group when the end is signalled.
-                let consumer = consumer;
-                poll(&thread_state, &consumer, &runtime);
-                commit_final_offsets(&thread_state, &consumer);
-            })
+        spawn_polling_thread(&shared, consumer)
             .map_err(|error| PortError::retryable(&context, error))?;
-        core.consuming.spawn(async move {
-            // Nothing is ever sent: the thread signals its end by dropping the sender.
-            let _ = end_receiver.await;
-        });
         Ok(Self { shared })
     }
+}
+
+/// Starts the thread that polls `consumer`, and adds a task to the bus's `consuming` that ends when the thread does.
+fn spawn_polling_thread(
+    shared: &Arc<ConsumerState>,
+    consumer: BaseConsumer<RebalanceListener>,
+) -> std::io::Result<()> {
+    let (end_sender, end_receiver) = tokio::sync::oneshot::channel::<()>();
+    let thread_state = Arc::clone(shared);
+    let runtime = Handle::current();
+    std::thread::Builder::new()
+        .name("kafka-consumer".to_owned())
+        .spawn(move || {
+            let _signals_end = end_sender;
+            // Dropped before the guard above, so it has left its group when the end is signalled.
+            let consumer = consumer;
+            poll(&thread_state, &consumer, &runtime);
+            commit_final_offsets(&thread_state, &consumer);
+        })?;
+    shared.core.consuming.spawn(async move {
+        // Nothing is ever sent: the thread signals its end by dropping the sender.
+        let _ = end_receiver.await;
+    });
+    Ok(())
 }
 
 #[async_trait]
@@ -155,21 +165,13 @@ impl Drop for KafkaSubscription {
     }
 }
 
-/// Polls the library until the subscription ends.
+/// Polls the library until the subscription ends or fails. Queues the records, and regularly commits settled offsets.
 fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runtime: &Handle) {
     let mut committed_at = Instant::now();
     let mut paused = false;
     let mut reported_at: Option<Instant> = None;
     while !shared.stop.is_cancelled() {
-        if is_full(shared) {
-            let has_capacity = wait_for_capacity(shared);
-            if !has_capacity && pause_partitions(consumer) {
-                paused = true;
-            }
-        } else if paused && !is_half_full(shared) {
-            let has_resumed = resume_partitions(consumer);
-            paused = !has_resumed;
-        }
+        paused = pause_or_resume(shared, consumer, paused);
 
         match consumer.poll(POLL) {
             None => {}
@@ -204,6 +206,25 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
             committed_at = Instant::now();
         }
     }
+}
+
+/// Pauses the partitions if too many records keep waiting, and resumes them once half of the space is free. Returns
+/// whether they are now paused.
+fn pause_or_resume(
+    shared: &ConsumerState,
+    consumer: &BaseConsumer<RebalanceListener>,
+    was_paused: bool,
+) -> bool {
+    if is_full(shared) {
+        let has_capacity = wait_for_capacity(shared);
+        if !has_capacity && pause_partitions(consumer) {
+            return true;
+        }
+    } else if was_paused && !is_half_full(shared) {
+        let has_resumed = resume_partitions(consumer);
+        return !has_resumed;
+    }
+    was_paused
 }
 
 /// Commits the final offsets. The consumer leaves its group afterwards, when it is dropped.

@@ -126,6 +126,7 @@ async fn load(core: &KafkaState, world: &Slug) -> PortResult<(String, Vec<DeadRe
     ))
 }
 
+/// Reads the topic's letters that have not been removed, oldest first, until they reach [`LOADED_BYTES_MAX`].
 fn read(reader: &BaseConsumer, topic: &str) -> KafkaResult<Vec<DeadRecord>> {
     // Letters by their latest offset, and each key's offset.
     let mut letters: BTreeMap<i64, DeadRecord> = BTreeMap::new();

@@ -113,13 +113,18 @@ pub(super) async fn send(
     if results.iter().any(Result::is_err) {
         core.replace_failed_producer(&producer);
     }
+    recreate_topics(core, missing_topics).await;
+    results
+}
+
+/// Declares topics again that turned out to be missing, so that a retry can succeed. A failure is only logged.
+async fn recreate_topics(core: &KafkaState, missing_topics: HashSet<&str>) {
     for topic in missing_topics {
         tracing::warn!(bus = "kafka", topic, "the topic is gone: creating it again");
         if let Err(error) = topics::declare_again(core, topic).await {
             tracing::warn!(bus = "kafka", topic, %error, "can't create the topic");
         }
     }
-    results
 }
 
 pub(super) async fn send_one(

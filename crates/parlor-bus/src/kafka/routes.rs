@@ -27,6 +27,7 @@ pub(super) struct Topics {
 }
 
 impl Topics {
+    /// Records a route for each inbox of a topology, and adds the inboxes to those that are known of its world.
     pub(super) fn remember(&mut self, topology: &Topology) {
         let dead_letters: Arc<str> = topology.dead_letters.as_str().into();
         let cast_group: Arc<str> = topology.cast_group.as_str().into();

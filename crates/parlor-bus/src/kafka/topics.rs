@@ -37,34 +37,41 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
         check_name(&context, name)?;
     }
 
-    let partitions = core.settings.partitions;
-    let replication = core.settings.replication;
+    let created = create_topics(core, topology, &names, &context).await?;
+    if !created.is_empty() {
+        wait_for_leaders(core, created).await;
+    }
+    core.topics.lock().remember(topology);
+    Ok(())
+}
+
+/// Creates those of a topology's topics that don't exist. Returns the partition count of each inbox that was created.
+/// A topic that the user may not create is an error only if it is missing. `context` begins the text of any error.
+async fn create_topics(
+    core: &KafkaState,
+    topology: &Topology,
+    names: &[&str],
+    context: &str,
+) -> PortResult<HashMap<String, i32>> {
     let options = admin_options();
     let mut missing = Vec::new();
     let mut created = HashMap::new();
     for chunk in names.chunks(AT_ONCE) {
         let topics: Vec<_> = chunk
             .iter()
-            .map(|name| {
-                if *name == topology.dead_letters {
-                    // Each letter has its own key, whose newest record says whether the letter still exists.
-                    compacted_topic(core, name)
-                } else {
-                    NewTopic::new(name, partitions, TopicReplication::Fixed(replication))
-                }
-            })
+            .map(|name| new_topic(core, topology, name))
             .collect();
         let results = core.admin.create_topics(&topics, &options).await;
-        for result in results.map_err(|error| fault::from_error(&context, &error))? {
+        for result in results.map_err(|error| fault::from_error(context, &error))? {
             match result {
                 Ok(name) if name != topology.dead_letters => {
-                    created.insert(name, partitions);
+                    created.insert(name, core.settings.partitions);
                 }
                 Ok(_) | Err((_, Code::TopicAlreadyExists)) => {}
                 Err((name, code)) if is_forbidden(code) => {
                     let is_present = exists(core, &name)
                         .await
-                        .map_err(|code| fault::from_code(&context, code))?;
+                        .map_err(|code| fault::from_code(context, code))?;
                     if !is_present {
                         missing.push(name);
                     }
@@ -85,13 +92,19 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
              (docs/run/kafka.md)",
             missing.join(", ")
         );
-        return Err(PortError::terminal(&context, why));
+        return Err(PortError::terminal(context, why));
     }
-    if !created.is_empty() {
-        wait_for_leaders(core, created).await;
+    Ok(created)
+}
+
+/// The settings for the topic `name`, which is an inbox of the topology or its topic of dead letters.
+fn new_topic<'a>(core: &KafkaState, topology: &Topology, name: &'a str) -> NewTopic<'a> {
+    if name == topology.dead_letters {
+        // Each letter has its own key, whose newest record says whether the letter still exists.
+        return compacted_topic(core, name);
     }
-    core.topics.lock().remember(topology);
-    Ok(())
+    let replication = TopicReplication::Fixed(core.settings.replication);
+    NewTopic::new(name, core.settings.partitions, replication)
 }
 
 /// Waits until every partition of these new topics answers. A busy broker reports a topic as created before that, and

@@ -41,6 +41,7 @@ pub(super) async fn inboxes(
         .map_err(|error| fault::from_error("can't ask about inboxes", &error))
 }
 
+/// For each named inbox: whether it exists, how many of its records are waiting, and how many consumers it has.
 fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStatus>> {
     let partitions = partition_counts(core, names)?;
     let low = offsets_at(&core.inspector, &partitions, Offset::Beginning)?;
@@ -65,12 +66,8 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
     // Until a group's commits say otherwise, all records of an inbox count as ready.
     let mut statuses: HashMap<&str, InboxLoad> = HashMap::new();
     for (name, count) in &partitions {
-        let record_counts = (0..*count).map(|partition| {
-            let key = (name.clone(), partition);
-            offset_or_zero(high.get(&key)).saturating_sub(offset_or_zero(low.get(&key)))
-        });
         let load = InboxLoad {
-            ready: record_counts.sum(),
+            ready: record_count(name, *count, &low, &high),
             consumers: 0,
         };
         statuses.insert(name, load);
@@ -103,6 +100,16 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
             }
         })
         .collect())
+}
+
+/// How many records a topic holds, given the first and the end offsets of its partitions.
+fn record_count(topic: &str, partition_count: i32, low: &OffsetMap, high: &OffsetMap) -> u64 {
+    (0..partition_count)
+        .map(|partition| {
+            let key = (topic.to_owned(), partition);
+            offset_or_zero(high.get(&key)).saturating_sub(offset_or_zero(low.get(&key)))
+        })
+        .sum()
 }
 
 /// Resolves `offset` (the beginning or the end) for every partition of these topics.

@@ -59,6 +59,7 @@ impl RedisLink {
         })
     }
 
+    /// Makes a call within the time limit, and records whether the server answered. `what` names the call in errors.
     pub(super) async fn call<T: FromRedisValue + Send>(
         &self,
         what: &str,

@@ -32,12 +32,12 @@ impl RedisAddress {
     pub(super) fn parse(url: &str) -> PortResult<(Self, String)> {
         let (start, query) = url.split_once('?').unwrap_or((url, ""));
         let mut prefix = PREFIX.to_owned();
-        let mut authorities = None;
+        let mut certificates_file = None;
         let mut other_parameters = Vec::new();
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
             match pair.split_once('=') {
                 Some(("prefix", name)) if !name.is_empty() => prefix = decoded(name),
-                Some(("sslrootcert", file)) => authorities = Some(decoded(file)),
+                Some(("sslrootcert", file)) => certificates_file = Some(decoded(file)),
                 _ => other_parameters.push(pair),
             }
         }
@@ -54,7 +54,10 @@ impl RedisAddress {
             PortError::terminal("cache", why)
         })?;
 
-        let certificates = authorities.as_deref().map(certificates_in).transpose()?;
+        let certificates = certificates_file
+            .as_deref()
+            .map(certificates_in)
+            .transpose()?;
         if start.starts_with("rediss:") {
             // A provider that is already installed is kept.
             #[expect(deprecated, reason = "ring is the only cryptography library here")]

@@ -248,6 +248,8 @@ fn separates_words(c: char) -> bool {
     !c.is_alphanumeric() && (c.is_ascii() || c.is_whitespace())
 }
 
+/// Whether a word looks as if it was decoded with the wrong encoding: it has a control character, a sign between its
+/// letters, a non-ASCII capital after a small letter, or letters of several scripts.
 fn is_implausible_word(word: &str) -> bool {
     let mut previous: Option<char> = None;
     let mut script = None;
@@ -420,19 +422,25 @@ impl<R: Read> Utf8Reader<R> {
                 return Ok(());
             }
 
-            self.read_raw(SAMPLE_BYTES)?;
-            let encoding = detect(&self.raw[self.raw_offset..], self.has_input_ended)
-                .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
-
-            if encoding == UTF_8 {
-                self.encoding = Detection::Utf8;
-                let has_bom = self.raw[self.raw_offset..].starts_with(UTF_8_BOM);
-                self.raw_offset += if has_bom { UTF_8_BOM.len() } else { 0 };
-            } else {
-                self.encoding = Detection::Other(encoding.new_decoder_with_bom_removal());
-            }
+            self.detect_encoding()?;
         }
         self.decode();
+        Ok(())
+    }
+
+    /// Reads a sample of the input and settles on an encoding, once the text is no longer plain ASCII.
+    fn detect_encoding(&mut self) -> io::Result<()> {
+        self.read_raw(SAMPLE_BYTES)?;
+        let encoding = detect(&self.raw[self.raw_offset..], self.has_input_ended)
+            .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
+
+        if encoding == UTF_8 {
+            self.encoding = Detection::Utf8;
+            let has_bom = self.raw[self.raw_offset..].starts_with(UTF_8_BOM);
+            self.raw_offset += if has_bom { UTF_8_BOM.len() } else { 0 };
+        } else {
+            self.encoding = Detection::Other(encoding.new_decoder_with_bom_removal());
+        }
         Ok(())
     }
 

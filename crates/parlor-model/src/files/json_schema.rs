@@ -135,6 +135,7 @@ impl<'s> Validator<'s> {
         self.root.pointer(reference.as_str()?.strip_prefix('#')?)
     }
 
+    /// The violations of `schema` by `value` and its parts. `path` is where the value is in the document.
     fn schema_violations<'a>(
         &'a self,
         schema: &'a Value,

@@ -153,6 +153,7 @@ impl TalkOptions {
         *self == Self::default()
     }
 
+    /// Sets each option for which `change` has a value.
     pub fn apply(&mut self, change: &TalkChange) {
         if let Some(greeting) = change.greeting {
             self.greeting = greeting;
@@ -309,6 +310,7 @@ pub struct TalkChoices {
 }
 
 impl TalkChoices {
+    /// Validates the choices for a new talk. A blank title counts as none, and the greeting defaults to the first.
     pub fn checked(
         mut self,
         greeter: Option<&impl Greeter>,

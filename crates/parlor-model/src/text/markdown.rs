@@ -32,6 +32,7 @@ impl CodeTracker {
         tracker
     }
 
+    /// Advances past the text's next character. A run of backticks or tildes is judged only when it ends.
     pub fn push(&mut self, c: char) {
         match &mut self.run {
             Some(run) if run.sign == c => {

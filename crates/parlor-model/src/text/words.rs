@@ -79,6 +79,8 @@ struct WordCutter {
 }
 
 impl WordCutter {
+    /// Splits `text` into at most [`WORDS_MAX`] words. Adjacent characters of a *dense* script, one that is indexed by
+    /// characters and pairs, are collected until something else follows.
     fn cut(mut self, text: &str) -> Vec<Word> {
         for (start, segment) in text.unicode_word_indices() {
             if self.words.len() >= WORDS_MAX {

@@ -7,7 +7,6 @@ use super::{known, redact};
 use crate::flags::SettingsArgs;
 use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
-use serde::Serialize;
 
 /// Variables of other programs, weakest first, and the setting that each stands for.
 const ALIASES: [(&str, &str); 6] = [

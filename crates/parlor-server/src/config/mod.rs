@@ -37,7 +37,7 @@ use self::urls::without_driver;
 use crate::flags::SettingsArgs;
 use figment::providers::{Format, Serialized};
 use figment::value::Value;
-use figment::{Figment, Provider};
+use figment::Figment;
 use parlor_llm::ModelSpec;
 use parlor_services::model_connector::ModelLimits;
 use std::net::SocketAddr;

@@ -40,6 +40,7 @@ impl FactBook {
         self.by_id.is_empty()
     }
 
+    /// Adds facts to the book. For the index of words, each fact is a talk of its own with one line of narration.
     pub fn extend(&mut self, phrases: &CrisisHelp, facts: impl IntoIterator<Item = Arc<Fact>>) {
         let mut lines = Vec::new();
         for fact in facts {

@@ -53,6 +53,7 @@ fn as_subject(phrase: &str, text: &str, text_words: &[Word]) -> Option<String> {
         return None;
     }
 
+    // If the text doesn't contain the phrase, only its article shows that it names a thing.
     let Some(start) = text_words
         .windows(phrase_words.len())
         .position(|run| run.iter().zip(&phrase_words).all(|(a, b)| a.text == b.text))
@@ -63,6 +64,8 @@ fn as_subject(phrase: &str, text: &str, text_words: &[Word]) -> Option<String> {
         .get(text_words[start].start..text_words[start + phrase_words.len() - 1].end)?
         .trim_end_matches("'s")
         .trim_end_matches("’s");
+
+    // The words before the phrase show whether it is a noun, and whether it takes an article.
     let word_before = text_words[..start].last().map(|word| &*word.text);
     let follows_determiner = word_before.is_some_and(|word| DETERMINERS.contains(&word));
     let follows_preposition = word_before.is_some_and(|word| PREPOSITIONS.contains(&word));

@@ -154,6 +154,7 @@ fn lore_of(entries: &[ActiveEntry<'_>], macros: &mut MacroValues) -> Vec<Lore> {
     placed
 }
 
+/// The entries of the speaker's book of lore that the prompt's lines and circumstances activate.
 fn active_entries<'b>(
     book: &'b Book,
     fields: &CardFields,
@@ -166,19 +167,7 @@ fn active_entries<'b>(
         .map(|line| (line.from.as_str(), line.text.as_str()))
         .unzip();
 
-    // Entries can depend on which greeting opened the talk. Among characters, that is the first greeting, unless the
-    // speaker has opened a group's conversation.
-    let is_group = prompt.present.len() > 2;
-    let is_opener = prompt.present.first() == Some(&prompt.speaker.name);
-    let group_greeting = if is_opener && is_group {
-        fields.choose_group_greeting(macros.lasting)
-    } else {
-        None
-    };
-    let greeting = match &prompt.chat {
-        Some(chat) => chat.greeting,
-        None => Some(group_greeting.map_or(0, |(index, _)| index)),
-    };
+    let greeting = opening_greeting(fields, prompt, macros);
 
     let line_count = prompt.order.saturating_sub(1);
     let context = LoreContext {
@@ -208,4 +197,20 @@ fn active_entries<'b>(
     };
 
     active(book, &context)
+}
+
+/// The index of the greeting that opened the talk, on which entries can depend. Among characters it is the first
+/// greeting, unless the speaker has opened a group's conversation.
+fn opening_greeting(fields: &CardFields, prompt: &Prompt, macros: &MacroValues) -> Option<usize> {
+    let is_group = prompt.present.len() > 2;
+    let is_opener = prompt.present.first() == Some(&prompt.speaker.name);
+    let group_greeting = if is_opener && is_group {
+        fields.choose_group_greeting(macros.lasting)
+    } else {
+        None
+    };
+    match &prompt.chat {
+        Some(chat) => chat.greeting,
+        None => Some(group_greeting.map_or(0, |(index, _)| index)),
+    }
 }

@@ -299,11 +299,7 @@ impl Envelope {
             .parse()
             .map_err(|_| invalid_attribute("id", id, "a UUID"))?;
         let kind = required("type")?;
-        let source = required("source")?;
-        let world = source
-            .strip_prefix("/worlds/")
-            .and_then(|name| Slug::new(name).ok())
-            .ok_or_else(|| invalid_attribute("source", source, "/worlds/ and a world's slug"))?;
+        let world = world_of_source(required("source")?)?;
         let subject = required("subject")?;
         let conversation: ConversationId = subject
             .parse()
@@ -316,14 +312,8 @@ impl Envelope {
             .map_err(|_| invalid_attribute("time", time, "an RFC 3339 time"))?
             .with_timezone(&Utc);
 
-        let mut body = EventBody::decode(kind, data)
-            .ok_or_else(|| {
-                invalid_attribute("type", kind, "one of the parlor.* types of this version")
-            })?
-            .map_err(|error| EnvelopeError::Data {
-                kind: kind.to_owned(),
-                reason: error.to_string(),
-            })?;
+        let mut body = decode_body(kind, data)?;
+        // The order of a line in a chat travels as an attribute.
         if let EventBody::Wrote(event) | EventBody::Answered(event) = &mut body
             && let Some(order) = attribute("order")
         {
@@ -350,6 +340,29 @@ impl Envelope {
     pub fn trace_id(&self) -> Uuid {
         self.traceparent.trace
     }
+}
+
+/// The world that an envelope's `source` attribute names.
+fn world_of_source(source: &str) -> Result<Slug, EnvelopeError> {
+    source
+        .strip_prefix("/worlds/")
+        .and_then(|name| Slug::new(name).ok())
+        .ok_or_else(|| invalid_attribute("source", source, "/worlds/ and a world's slug"))
+}
+
+/// Decodes the data of an envelope whose `type` attribute is `kind`.
+fn decode_body(kind: &str, data: &[u8]) -> Result<EventBody, EnvelopeError> {
+    let Some(body) = EventBody::decode(kind, data) else {
+        return Err(invalid_attribute(
+            "type",
+            kind,
+            "one of the parlor.* types of this version",
+        ));
+    };
+    body.map_err(|error| EnvelopeError::Data {
+        kind: kind.to_owned(),
+        reason: error.to_string(),
+    })
 }
 
 fn invalid_attribute(name: &'static str, value: &str, expected: &'static str) -> EnvelopeError {

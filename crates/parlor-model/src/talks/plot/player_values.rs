@@ -155,7 +155,7 @@ impl PlayerValues {
 
         // If a change was undone, the conditions of later actions must be checked again at the end.
         let has_undone_change = after.changes.len() < self.changes.len();
-        let undone = has_undone_change.then(|| after.clone());
+        let after_undoing = has_undone_change.then(|| after.clone());
         for (action, at, change) in new_actions {
             let values = after.current(rules);
             rules.check_condition(&action.name, &values)?;
@@ -168,7 +168,7 @@ impl PlayerValues {
         }
 
         rules.check_bounds(&self.current(rules), &after.current(rules))?;
-        if let Some(undone) = undone {
+        if let Some(undone) = after_undoing {
             self.check_later_conditions(&undone, &after, rules)?;
         }
         Ok(after)

@@ -242,24 +242,7 @@ impl LineChanges {
         let was_fallback = std::mem::take(fallback);
         self.revision += 1;
         self.revise_plot(edit);
-        // What was judged about the old text does not apply to new text.
-        let keeps_text = !matches!(
-            edit,
-            LineEdit::Replace(_) | LineEdit::Amend { .. } | LineEdit::Follow { .. }
-        );
-        self.false_alarm &= keeps_text;
-        self.noticed_danger &= keeps_text;
-        if self.rejected && !keeps_text {
-            (self.hidden, self.rejected) = (false, false);
-        }
-        self.amended = match edit {
-            LineEdit::Amend { digest, .. } => Some(*digest),
-            LineEdit::FalseAlarm
-            | LineEdit::NoticeDanger
-            | LineEdit::Reject
-            | LineEdit::Restore => self.amended,
-            _ => None,
-        };
+        self.revise_judgements(edit);
 
         match edit {
             LineEdit::FalseAlarm => {
@@ -295,19 +278,7 @@ impl LineChanges {
                 text.clone_from(new);
             }
             LineEdit::Add(new) => {
-                if self.versions.is_empty() {
-                    self.versions.push(text.clone());
-                }
-                self.versions.push(new.clone());
-                let excess = self.versions.len().saturating_sub(VERSIONS_MAX);
-                self.versions.drain(..excess);
-                self.cut_off.drop_oldest(excess);
-                self.unmatched.drop_oldest(excess);
-                self.refused_action.drop_oldest(excess);
-                self.story_gap.drop_oldest(excess);
-                self.plot
-                    .renumber_versions(|version| version.checked_sub(excess));
-                self.chosen = self.versions.len() - 1;
+                self.add_version(text, new);
                 text.clone_from(new);
             }
             LineEdit::Extend(continuation) => {
@@ -322,24 +293,11 @@ impl LineChanges {
             }
             LineEdit::Follow { taken_back, new } => {
                 *fallback = was_fallback && text != taken_back;
-                let mut stale = self
-                    .versions
-                    .iter_mut()
-                    .chain([&mut *text])
-                    .filter(|version| *version == taken_back)
-                    .peekable();
-                // The edit does not apply if no version has the text that was taken back.
-                stale.peek()?;
-                stale.for_each(|version| version.clone_from(new));
+                self.replace_taken_back(text, taken_back, new)?;
             }
             LineEdit::Delete => {
                 text.clear();
-                self.versions.clear();
-                self.cut_off = MarkedVersions::default();
-                self.unmatched = MarkedVersions::default();
-                self.refused_action = MarkedVersions::default();
-                self.story_gap = MarkedVersions::default();
-                (self.deleted, self.chosen) = (true, 0);
+                self.mark_deleted();
             }
         }
 
@@ -348,6 +306,68 @@ impl LineChanges {
             chosen.clone_from(text);
         }
         Some(())
+    }
+
+    /// Drops what was judged about the line's old text, if `edit` replaces that text, and updates `amended`.
+    fn revise_judgements(&mut self, edit: &LineEdit) {
+        let keeps_text = !matches!(
+            edit,
+            LineEdit::Replace(_) | LineEdit::Amend { .. } | LineEdit::Follow { .. }
+        );
+        self.false_alarm &= keeps_text;
+        self.noticed_danger &= keeps_text;
+        if self.rejected && !keeps_text {
+            (self.hidden, self.rejected) = (false, false);
+        }
+        self.amended = match edit {
+            LineEdit::Amend { digest, .. } => Some(*digest),
+            LineEdit::FalseAlarm
+            | LineEdit::NoticeDanger
+            | LineEdit::Reject
+            | LineEdit::Restore => self.amended,
+            _ => None,
+        };
+    }
+
+    /// Adds `new` as the newest version and chooses it. The oldest versions beyond [`VERSIONS_MAX`] are dropped.
+    fn add_version(&mut self, current_text: &str, new: &str) {
+        if self.versions.is_empty() {
+            self.versions.push(current_text.to_owned());
+        }
+        self.versions.push(new.to_owned());
+
+        let excess = self.versions.len().saturating_sub(VERSIONS_MAX);
+        self.versions.drain(..excess);
+        self.cut_off.drop_oldest(excess);
+        self.unmatched.drop_oldest(excess);
+        self.refused_action.drop_oldest(excess);
+        self.story_gap.drop_oldest(excess);
+        self.plot
+            .renumber_versions(|version| version.checked_sub(excess));
+        self.chosen = self.versions.len() - 1;
+    }
+
+    /// Puts `new` wherever `text` or a version equals `taken_back`. Returns `None` if none of them does.
+    fn replace_taken_back(&mut self, text: &mut String, taken_back: &str, new: &str) -> Option<()> {
+        let mut stale = self
+            .versions
+            .iter_mut()
+            .chain([text])
+            .filter(|version| *version == taken_back)
+            .peekable();
+        stale.peek()?;
+        stale.for_each(|version| new.clone_into(version));
+        Some(())
+    }
+
+    /// Marks the line as deleted, and drops its versions with their marks.
+    fn mark_deleted(&mut self) {
+        self.versions.clear();
+        self.cut_off = MarkedVersions::default();
+        self.unmatched = MarkedVersions::default();
+        self.refused_action = MarkedVersions::default();
+        self.story_gap = MarkedVersions::default();
+        (self.deleted, self.chosen) = (true, 0);
     }
 }
 
