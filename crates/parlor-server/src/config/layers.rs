@@ -84,7 +84,7 @@ pub(super) fn flags(args: &SettingsArgs) -> anyhow::Result<Layer> {
 /// One layer of values, with the name under which its origin is shown.
 pub(super) struct Layer {
     name: String,
-    values: Dict,
+    pub(super) values: Dict,
 }
 
 impl Layer {

@@ -309,6 +309,8 @@ fn flatten(prefix: &str, value: &Value, rows: &mut Vec<(String, String)>) {
 
 #[cfg(test)]
 mod tests {
+    use super::environment::{PASSWORDS, setting_of};
+    use super::urls::{SERVERS, with_password};
     use super::*;
 
     #[test]

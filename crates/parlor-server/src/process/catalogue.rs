@@ -101,7 +101,7 @@ impl CatalogueState {
         &mut self,
         store: &dyn Store,
         versions: &CastVersions,
-        now: DateTime<Utc>,
+        expired_before: DateTime<Utc>,
     ) -> anyhow::Result<Option<Arc<World>>> {
         let name = self.world.name.clone();
         let catalogue_version = versions.catalogues.get(&name).copied().unwrap_or(0);
@@ -114,9 +114,9 @@ impl CatalogueState {
 
         // A bot can come back by renewing a lease that had expired, so in that case the bots are counted too.
         let bots_changed = directory_version != self.directory_version
-            || (self.has_lapsed_bots && !self.has_all_bots(store, now).await?);
+            || (self.has_lapsed_bots && !self.has_all_bots(store, expired_before).await?);
         if bots_changed {
-            self.read_directory(store, now)
+            self.read_directory(store, expired_before)
                 .await
                 .with_context(|| format!("the directory of '{name}'"))?;
             // Counting at the epoch includes the bots whose lease has expired.
@@ -153,23 +153,32 @@ impl CatalogueState {
         Ok(())
     }
 
-    /// Whether the number of known bots equals the number whose lease lasts until `at`.
-    async fn has_all_bots(&self, store: &dyn Store, at: DateTime<Utc>) -> PortResult<bool> {
-        Ok(store.bots_count(&self.world.name, at).await? == self.bots.len() as u64)
+    /// Whether the number of known bots equals the number whose lease lasts until `expired_before`.
+    async fn has_all_bots(
+        &self,
+        store: &dyn Store,
+        expired_before: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        Ok(store.bots_count(&self.world.name, expired_before).await? == self.bots.len() as u64)
     }
 
-    /// Replaces `bots` with those that are in the world's directory at `now`.
+    /// Replaces `bots` with those in the world's directory whose lease did not end before `expired_before`.
     async fn read_directory(
         &mut self,
         store: &dyn Store,
-        now: DateTime<Utc>,
+        expired_before: DateTime<Utc>,
     ) -> anyhow::Result<()> {
         // The known bots are replaced only at the end, because the store may fail at any page.
         let mut bots = BTreeMap::new();
         let mut after = None;
         loop {
             let page = store
-                .bots(&self.world.name, now, after.as_ref(), BOTS_AT_ONCE_MAX)
+                .bots(
+                    &self.world.name,
+                    expired_before,
+                    after.as_ref(),
+                    BOTS_AT_ONCE_MAX,
+                )
                 .await?;
             let Some(last) = page.last() else {
                 self.bots = bots;
