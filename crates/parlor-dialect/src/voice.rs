@@ -86,11 +86,14 @@ impl DialectWithFallback {
         outcome: PortResult<Utterance>,
     ) -> PortResult<Utterance> {
         match outcome {
-            Ok(said) if said.is_filtered && self.may_fall_back(prompt) => Ok(Utterance {
-                is_filtered: true,
-                tokens: said.tokens,
-                ..self.fall_back(prompt, true).await?
-            }),
+            Ok(said) if said.is_filtered && self.may_fall_back(prompt) => {
+                let is_marked_as_fallback = true;
+                Ok(Utterance {
+                    is_filtered: true,
+                    tokens: said.tokens,
+                    ..self.fall_back(prompt, is_marked_as_fallback).await?
+                })
+            }
             Ok(said) => {
                 let text = match &self.first {
                     FirstChoice::Scripted(_) => return Ok(scripted_line(prompt, said)),
@@ -111,9 +114,10 @@ impl DialectWithFallback {
             }
             Err(error) => {
                 self.log_failure(&error);
+                let is_marked_as_fallback = true;
                 Ok(Utterance {
                     trouble: Some(error.state()),
-                    ..self.fall_back(prompt, true).await?
+                    ..self.fall_back(prompt, is_marked_as_fallback).await?
                 })
             }
         }

@@ -93,15 +93,20 @@ pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
         }
     }
 
+    mark_after_greeting(&mut clauses);
+    clauses
+}
+
+/// Marks the first clause that opens with a greeting, and every clause after it.
+fn mark_after_greeting(clauses: &mut [TypedClause]) {
     let mut has_greeted = false;
-    for clause in &mut clauses {
+    for clause in clauses {
         has_greeted |= clause
             .openers
             .iter()
             .any(|word| ENGLISH.greetings.contains(word));
         clause.follows_greeting = has_greeted;
     }
-    clauses
 }
 
 fn ends_with_question_mark(part: &[TextToken<'_>]) -> bool {
@@ -223,13 +228,15 @@ fn is_opener(word: &TypedWord) -> bool {
     ENGLISH.openers.contains(&word.plain) || ENGLISH.greetings.contains(&word.plain)
 }
 
+/// Makes a clause of `words`: splits off its openers, and decides whether it asks or states. In the text that patterns
+/// are matched against, the names of other characters are replaced by [`SOMEBODY`].
 fn build_clause(
     mut words: Vec<TypedWord>,
     has_question_mark: bool,
     names: &NamesAround<'_>,
 ) -> TypedClause {
-    let count = words.iter().take_while(|word| is_opener(word)).count();
-    let openers = words.drain(..count).map(|word| word.plain).collect();
+    let opener_count = words.iter().take_while(|word| is_opener(word)).count();
+    let openers = words.drain(..opener_count).map(|word| word.plain).collect();
     let mut other = None;
     let mut pattern_words = Vec::with_capacity(words.len());
     for word in &words {

@@ -11,6 +11,7 @@
 //! An answer depends on its prompt alone: what the person has [`told`] is collected from the prompt's lines and
 //! memories.
 
+mod answering;
 mod caution;
 mod clauses;
 mod defaults;
@@ -21,10 +22,11 @@ mod pattern;
 mod points;
 mod told;
 
+pub(crate) use answering::AnsweringDialect;
+
 use crate::grammar::{CueId, CueIndex, Grammar};
 use crate::phrases::in_quotes;
-use async_trait::async_trait;
-use clauses::{NamesAround, TypedClause, text_of, words_of};
+use clauses::{NamesAround, TypedClause, TypedWord, text_of, words_of};
 use foldhash::{HashMap, HashSet};
 use offers::OfferList;
 use parlor_crisis::{CrisisHelp, Pain};
@@ -32,12 +34,10 @@ use parlor_model::text::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
 use parlor_model::text::text_cache::TextCache;
 use parlor_model::text::words::ends_sentence;
-use parlor_model::{ChatTask, Dice, Name, Slug};
-use parlor_ports::error::PortResult;
-use parlor_services::dialect::{Dialect, Utterance};
+use parlor_model::{Dice, Slug};
 use parlor_world::answers::ScriptedAnswers;
-use parlor_world::{Character, Origin, Prompt, Purpose, World};
-use points::{ABOUT_THE_SPEAKER, HeardLine, LinePoint};
+use parlor_world::{Character, Origin, Prompt, World};
+use points::{ABOUT_THE_SPEAKER, LinePoint};
 use std::sync::{Arc, OnceLock};
 use told::{ToldByLine, stems};
 use uuid::Uuid;
@@ -103,40 +103,8 @@ impl AnswerBook {
             .cast
             .iter()
             .filter(|character| character.origin == Origin::World);
-        let briefing = world
-            .plot
-            .mystery
-            .as_ref()
-            .map_or("", |mystery| &mystery.briefing);
-        let mut by_word = HashMap::default();
-        for character in cast.clone() {
-            // A surname that the briefing gives to somebody else, who is usually the victim, names no suspect.
-            let briefing_words = words_of(&briefing.replace(character.name.as_str(), ""));
-            for word in searchable(&character.name).split_whitespace() {
-                if briefing_words.iter().any(|other| other.plain == word) {
-                    continue;
-                }
-                by_word
-                    .entry(word.replace('\'', ""))
-                    // A word that is in several names identifies nobody.
-                    .and_modify(|owner| *owner = None)
-                    .or_insert_with(|| Some(character.clone()));
-            }
-        }
-
-        let liked: Vec<_> = cast
-            .clone()
-            .flat_map(|character| {
-                character
-                    .likes
-                    .iter()
-                    .chain(answers.own_answers("food", character))
-                    .chain(answers.own_answers("drink", character))
-                    .chain(answers.own_answers("music", character))
-            })
-            .flat_map(|text| words_of(text))
-            .filter(|word| !caution::is_dark(word))
-            .collect();
+        let cast_by_name_word = index_by_name_word(world, cast.clone());
+        let liked = liked_words(answers, cast.clone());
 
         let places = world.places.iter();
         Some(Self {
@@ -147,7 +115,7 @@ impl AnswerBook {
             cast: cast
                 .map(|character| (character.slug.clone(), character.clone()))
                 .collect(),
-            cast_by_name_word: by_word,
+            cast_by_name_word,
             places: places
                 .map(|place| (place.slug.clone(), place.name.to_string()))
                 .collect(),
@@ -275,13 +243,7 @@ impl AnswerBook {
 
     /// The answer to a point that was said least often. `None` if the speaker has none.
     fn answer(&self, point: &LinePoint, prompt: &Prompt, name: Option<&str>) -> Option<String> {
-        let mut values = self.symbol_values(prompt, name);
-        values.extend(point.given.clone());
-        if let Some((_, other)) = &point.given
-            && let Some(grudge) = prompt.quarrels.grudge_against(other)
-        {
-            values.push(("recalled", in_quotes(&grudge.cause.text).into_owned()));
-        }
+        let values = self.values_for_point(point, prompt, name);
         let values: Vec<_> = values
             .iter()
             .map(|(name, words)| (*name, &**words))
@@ -323,14 +285,34 @@ impl AnswerBook {
                     best = Some((order, text));
                 }
             }
-            if best.is_none() && delay == 0 && rank > 0 {
-                // Only `again` is left, and nothing was said a first time.
+            // An undelayed list after the speaker's own holds the common answers. If neither has a usable one, only
+            // `again` is left, which makes no sense when nothing was said a first time.
+            let is_common_list = delay == 0 && rank > 0;
+            if best.is_none() && is_common_list {
                 return None;
             }
         }
 
         best.map(|(_, text)| text)
             .or_else(|| self.default_answer(&point.question, prompt, name))
+    }
+
+    /// The [`Self::symbol_values`], plus the symbol that the point itself gives. If that names somebody against whom the
+    /// speaker holds a grudge, `recalled` is the line that caused it.
+    fn values_for_point(
+        &self,
+        point: &LinePoint,
+        prompt: &Prompt,
+        name: Option<&str>,
+    ) -> Vec<(&'static str, String)> {
+        let mut values = self.symbol_values(prompt, name);
+        values.extend(point.given.clone());
+        if let Some((_, other)) = &point.given
+            && let Some(grudge) = prompt.quarrels.grudge_against(other)
+        {
+            values.push(("recalled", in_quotes(&grudge.cause.text).into_owned()));
+        }
+        values
     }
 
     /// The answer to a question for which the world has none.
@@ -403,6 +385,51 @@ impl AnswerBook {
     }
 }
 
+/// Maps each word in the names of `cast` to the character who has it, or to `None` if several have.
+fn index_by_name_word<'a>(
+    world: &World,
+    cast: impl Iterator<Item = &'a Arc<Character>>,
+) -> HashMap<String, Option<Arc<Character>>> {
+    let briefing = world
+        .plot
+        .mystery
+        .as_ref()
+        .map_or("", |mystery| &mystery.briefing);
+    let mut by_word = HashMap::default();
+    for character in cast {
+        // A surname that the briefing gives to somebody else, who is usually the victim, names no suspect.
+        let briefing_words = words_of(&briefing.replace(character.name.as_str(), ""));
+        for word in searchable(&character.name).split_whitespace() {
+            if briefing_words.iter().any(|other| other.plain == word) {
+                continue;
+            }
+            by_word
+                .entry(word.replace('\'', ""))
+                .and_modify(|owner| *owner = None)
+                .or_insert_with(|| Some(character.clone()));
+        }
+    }
+    by_word
+}
+
+/// The words of what `cast` likes, eats, drinks and listens to, except those that may be grave.
+fn liked_words<'a>(
+    answers: &'a ScriptedAnswers,
+    cast: impl Iterator<Item = &'a Arc<Character>>,
+) -> Vec<TypedWord> {
+    cast.flat_map(|character| {
+        character
+            .likes
+            .iter()
+            .chain(answers.own_answers("food", character))
+            .chain(answers.own_answers("drink", character))
+            .chain(answers.own_answers("music", character))
+    })
+    .flat_map(|text| words_of(text))
+    .filter(|word| !caution::is_dark(word))
+    .collect()
+}
+
 /// False for an answer with a symbol that has no words here.
 fn can_be_filled(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
     let speaker = &prompt.speaker;
@@ -439,152 +466,4 @@ fn long_sentences(text: &str) -> impl Iterator<Item = &str> {
     text.split(ends_sentence)
         .map(str::trim)
         .filter(|sentence| sentence.split(' ').count() >= SENTENCE_WORDS_MIN)
-}
-
-/// A scripted dialect that answers people from its world's book first.
-pub(crate) struct AnsweringDialect {
-    book: Arc<AnswerBook>,
-    script: Arc<dyn Dialect>,
-    /// The script, if it has cues.
-    grammar: Option<Arc<Grammar>>,
-}
-
-impl AnsweringDialect {
-    pub(crate) fn new(
-        book: Arc<AnswerBook>,
-        script: Arc<dyn Dialect>,
-        grammar: Option<Arc<Grammar>>,
-    ) -> Self {
-        Self {
-            book,
-            script,
-            grammar,
-        }
-    }
-
-    /// The book's reply to a person. `None` if the script should speak.
-    fn reply(&self, prompt: &Prompt) -> Option<Utterance> {
-        let task = &prompt.chat.as_ref()?.task;
-        if prompt.is_gentle() {
-            return None;
-        }
-        if *task == ChatTask::Welcome {
-            return self
-                .book
-                .answer(&LinePoint::of("hello"), prompt, None)
-                .map(Utterance::new);
-        }
-        if prompt.purpose != Purpose::Reply {
-            return None;
-        }
-
-        if let Some(answer) = self.book.reaction(prompt) {
-            return Some(Utterance::new(answer));
-        }
-
-        let line = prompt.line_to_answer()?;
-        let is_speaking_on = *task != ChatTask::Answer || line.from == prompt.speaker.name;
-        let is_further_line = is_speaking_on || !prompt.to.contains(&line.from);
-        // If the person's last line was not understood, a further line is only attentive as well.
-        if is_further_line && !prompt.to.iter().all(|to| self.understands(prompt, to)) {
-            return self
-                .book
-                .answer(&LinePoint::of("listening"), prompt, None)
-                .map(Utterance::new);
-        }
-        if is_speaking_on {
-            return None;
-        }
-
-        let grammar = self.grammar.as_deref();
-        let heard = HeardLine::of(&self.book, prompt, &line.from)?;
-        // The grammar has lines for grief, and only an exact question takes precedence over them.
-        if heard.exact_point().is_none()
-            && grammar.is_some_and(|grammar| grammar.hears_grief(prompt))
-        {
-            return None;
-        }
-
-        let mut points = heard.points();
-        // What a grammar says on a subject is about the speaker, so it answers no other kind of question.
-        let is_open_question = points == [LinePoint::of("unknown")] && heard.is_about_speaker();
-        if (points.is_empty() || is_open_question) && !heard.needs_caution() {
-            let slug = prompt.speaker.slug.as_str();
-            let grammar_line = grammar
-                .filter(|grammar| grammar.has_reply_to(&line.text, slug))
-                .and_then(|grammar| grammar.line(prompt));
-            if let Some(text) = grammar_line.filter(|text| times_said(text, prompt) == 0) {
-                return Some(Utterance::new(text));
-            }
-        }
-        if points.is_empty() {
-            points.push(LinePoint::of("listening"));
-        }
-
-        let name = heard.told.name.as_deref();
-        let mut answers: Vec<_> = points
-            .iter()
-            .filter_map(|point| self.book.answer(point, prompt, name))
-            .collect();
-        answers.dedup();
-        if answers.is_empty() {
-            return None;
-        }
-
-        let mut utterance = Utterance::new(answers.join(" "));
-        utterance.marks.is_unmatched = points.iter().any(LinePoint::is_unmatched);
-        Some(utterance)
-    }
-}
-
-#[async_trait]
-impl Dialect for AnsweringDialect {
-    async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
-        match self.reply(prompt) {
-            Some(said) => Ok(said),
-            None => self.script.speak(prompt).await,
-        }
-    }
-
-    fn consoles(&self, prompt: &Prompt) -> bool {
-        self.script.consoles(prompt)
-    }
-
-    fn needs_memories(&self, speaker: &Character, line: &str) -> bool {
-        let names = NamesAround {
-            own: &speaker.name,
-            other: &|_| None,
-        };
-        self.book
-            .asks_back
-            .get_or_compute((&speaker.name, line), || {
-                clauses::clauses(line, &names).iter().any(|clause| {
-                    meaning::meaning(clause, |form| form.means == "remembered").is_some()
-                })
-            })
-    }
-
-    fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
-        HeardLine::of(&self.book, prompt, person).is_none_or(|heard| heard.is_understood())
-    }
-
-    fn matches_subject(&self, prompt: &Prompt) -> bool {
-        self.script.matches_subject(prompt)
-    }
-
-    fn topics(&self, prompt: &Prompt) -> Vec<String> {
-        self.book.offers(prompt)
-    }
-
-    fn takes_turn(&self, prompt: &Prompt) -> bool {
-        self.script.takes_turn(prompt)
-    }
-
-    fn looks_back(&self) -> Option<u32> {
-        self.script.looks_back()
-    }
-
-    fn shows_feelings(&self) -> bool {
-        self.script.shows_feelings()
-    }
 }

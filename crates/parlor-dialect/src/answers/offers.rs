@@ -48,20 +48,8 @@ impl OfferList {
 
         let mut all = Vec::new();
         if book.is_english() {
-            let usual = ENGLISH
-                .offers
-                .iter()
-                .map(|(question, text)| Offer::new(text, LinePoint::of(question)));
-            let further = ENGLISH.further_offers.iter().map(|(question, text)| {
-                let point = LinePoint {
-                    is_further: true,
-                    ..LinePoint::of(question)
-                };
-                Offer::new(text, point)
-            });
             all.extend(
-                usual
-                    .chain(further)
+                english_offers()
                     .filter(|offer| world_offers.iter().all(|other| other.point != offer.point)),
             );
 
@@ -77,6 +65,8 @@ impl OfferList {
                 Offer::new(&format!("What do you think of {}?", other.name), point)
             }));
         }
+
+        // What is particular to this world comes right after the first few usual questions.
         let insert_at = LEADING_USUAL_OFFERS.min(all.len());
         all.splice(insert_at..insert_at, world_offers);
 
@@ -86,6 +76,22 @@ impl OfferList {
             all,
         }
     }
+}
+
+/// The questions that every English world offers: first the plain ones, then those that ask further.
+fn english_offers() -> impl Iterator<Item = Offer> {
+    let plain = ENGLISH
+        .offers
+        .iter()
+        .map(|(question, text)| Offer::new(text, LinePoint::of(question)));
+    let further = ENGLISH.further_offers.iter().map(|(question, text)| {
+        let point = LinePoint {
+            is_further: true,
+            ..LinePoint::of(question)
+        };
+        Offer::new(text, point)
+    });
+    plain.chain(further)
 }
 
 impl Offer {
@@ -149,28 +155,8 @@ impl AnswerBook {
             .filter(|line| prompt.to.contains(&line.from))
             .map(|line| HeardLine::alone(self, prompt, line))
             .collect();
-        let asked: Vec<_> = heard.iter().map(HeardLine::own_points).collect();
-        let latest_points = asked.last().copied().unwrap_or_default();
+        let mut candidates = self.unasked_offers(&heard, prompt);
         let latest_answer = latest_answer(prompt).map_or_else(String::new, searchable);
-
-        // A line that the script did not understand may have been grave, so no joke is offered after one.
-        let may_joke =
-            matches!(prompt.tact, Tact::Usual) && !heard.iter().any(HeardLine::is_guessed);
-
-        let mut candidates = Vec::new();
-        for offer in &self.offer_list().all {
-            // A further question is offered only right after its plain one.
-            let is_due = !offer.point.is_further
-                || latest_points.contains(&LinePoint::of(&offer.point.question));
-            let mut asked_points = asked.iter().copied().flatten();
-            if is_due
-                && (may_joke || offer.point.question != "joke")
-                && self.can_answer(offer, prompt)
-                && !asked_points.any(|point| offer.is_asked_by(point))
-            {
-                candidates.push(offer);
-            }
-        }
         candidates.sort_by_key(|offer| self.has_shared_answer(offer, prompt));
 
         // While they have a quarrel with somebody, every question about that one gets the same answer.
@@ -187,7 +173,7 @@ impl AnswerBook {
             .map(|index| candidates.remove(index));
 
         // Only the top of the list is shuffled, and that part grows with each line of the person.
-        let shuffled_count = (CHOICE_PER_LINE * (asked.len() + 1)).min(candidates.len());
+        let shuffled_count = (CHOICE_PER_LINE * (heard.len() + 1)).min(candidates.len());
         let mut roll = prompt.dice.roll(&format!("offers/{}", prompt.speaker.slug));
         candidates[..shuffled_count]
             .sort_by_cached_key(|offer| (self.has_shared_answer(offer, prompt), roll.bits()));
@@ -203,6 +189,31 @@ impl AnswerBook {
             .take(OFFERS_MAX)
             .map(|offer| offer.text.clone())
             .collect()
+    }
+
+    /// The offers that the speaker can answer, that suit the moment, and that none of the `heard` lines has asked.
+    fn unasked_offers(&self, heard: &[HeardLine<'_>], prompt: &Prompt) -> Vec<&Offer> {
+        let points_by_line: Vec<_> = heard.iter().map(HeardLine::own_points).collect();
+        let latest_points = points_by_line.last().copied().unwrap_or_default();
+        // A line that the script did not understand may have been grave, so no joke is offered after one.
+        let may_joke =
+            matches!(prompt.tact, Tact::Usual) && !heard.iter().any(HeardLine::is_guessed);
+
+        let mut offers = Vec::new();
+        for offer in &self.offer_list().all {
+            // A further question is offered only right after its plain one.
+            let is_due = !offer.point.is_further
+                || latest_points.contains(&LinePoint::of(&offer.point.question));
+            let mut asked_points = points_by_line.iter().copied().flatten();
+            if is_due
+                && (may_joke || offer.point.question != "joke")
+                && self.can_answer(offer, prompt)
+                && !asked_points.any(|point| offer.is_asked_by(point))
+            {
+                offers.push(offer);
+            }
+        }
+        offers
     }
 
     /// True if the speaker has an answer to the offer that they have not given yet.

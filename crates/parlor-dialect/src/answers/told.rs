@@ -102,6 +102,7 @@ pub(super) struct ToldByLine {
 }
 
 impl ToldByLine {
+    /// Collects what the statements of one line tell. A harmless line of one unknown word may be a bare name.
     pub(super) fn of(clauses: &[TypedClause], is_harmless: bool) -> Self {
         let bare_name = match clauses {
             [only] if is_harmless && only.words.len() == 1 && only.kind == ClauseKind::Stated => {

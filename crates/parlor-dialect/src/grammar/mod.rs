@@ -236,6 +236,8 @@ impl Grammar {
             .find(occasions, &with_built_in(&analysis), slug, &is_cue_on)
     }
 
+    /// Builds a grammar from pairs of a symbol's name and the texts of its rules. Unless it is plain Tracery, it also
+    /// gets its cues and start symbols.
     fn compile(sheet: &[(String, Vec<String>)]) -> Result<Self, InvalidGrammar> {
         let mut grammar = Self {
             cue_names: BUILT_IN_CUES.map(|(name, _)| name.to_owned()).into(),
@@ -275,6 +277,7 @@ impl Grammar {
         self.entrances.origin = self.names.find(ORIGIN);
     }
 
+    /// Parses the rules of every symbol, and interns the names in them. The error lists all syntax errors.
     fn parse_rules(
         &mut self,
         sheet: &[(String, Vec<String>)],

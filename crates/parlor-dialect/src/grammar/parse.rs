@@ -206,6 +206,7 @@ impl RuleParser<'_> {
         }
     }
 
+    /// Parses `#[action]symbol.modifier#`, starting at the opening `#`. Actions and modifiers are optional.
     fn tag(&mut self) -> Result<RuleNode, SyntaxError> {
         let start = self.offset;
         self.next();
@@ -263,6 +264,7 @@ impl RuleParser<'_> {
         Modifier::new(&name, &parameters).map_err(|message| self.fault(start, message))
     }
 
+    /// Parses `[key:rule,rule]`, `[key:POP]` or `[#symbol#]`, starting at the opening bracket.
     fn action(&mut self) -> Result<Action, SyntaxError> {
         let start = self.offset;
         self.next();

@@ -196,6 +196,8 @@ pub(crate) fn is_stop_word(word: &str) -> bool {
     word.len() < *KEYWORD_CHARS.start() || is_common(word, Commonness::Stop)
 }
 
+/// The longest distinctive word, and the first among equals. It is put in lower case if its capitals come only from
+/// starting a sentence or from shouting.
 fn most_distinctive<'a>(
     words: impl Iterator<Item = LineWord<'a>>,
     names: &[&str],

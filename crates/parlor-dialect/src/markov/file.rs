@@ -278,6 +278,7 @@ impl<'a> ModelFileReader<'a> {
         Ok(trie)
     }
 
+    /// Reads the children of the node `parent` into `trie`, each with the running total of its siblings' counts.
     fn children(
         &mut self,
         trie: &mut Trie,

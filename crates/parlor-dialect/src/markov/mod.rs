@@ -149,18 +149,10 @@ impl Markov {
     fn sentence(&self, start: Option<u32>, roll: &mut Roll) -> MarkovSentence {
         let mut tokens = Vec::with_capacity(TOKENS_MAX);
         if let Some(start) = start {
-            let mut node = self.backward.advance(ROOT, start);
-            tokens.push(start);
-            while tokens.len() < TOKENS_BEFORE_MAX {
-                let (token, next) = self.backward.step(node, roll);
-                if token == EDGE {
-                    break;
-                }
-                tokens.push(token);
-                node = next;
-            }
-            tokens.reverse();
+            self.grow_backward(start, &mut tokens, roll);
         }
+
+        // Walk the forward trie along the tokens so far, and go on from there.
         let begin = self.forward.advance(ROOT, EDGE);
         let mut node = tokens
             .iter()
@@ -180,6 +172,21 @@ impl Markov {
             tokens,
             is_complete: false,
         }
+    }
+
+    /// Fills the empty `tokens` with the beginning of a sentence that leads up to `start`, and ends with it.
+    fn grow_backward(&self, start: u32, tokens: &mut Vec<u32>, roll: &mut Roll) {
+        let mut node = self.backward.advance(ROOT, start);
+        tokens.push(start);
+        while tokens.len() < TOKENS_BEFORE_MAX {
+            let (token, next) = self.backward.step(node, roll);
+            if token == EDGE {
+                break;
+            }
+            tokens.push(token);
+            node = next;
+        }
+        tokens.reverse();
     }
 
     fn join_tokens(&self, tokens: &[u32], is_complete: bool) -> String {

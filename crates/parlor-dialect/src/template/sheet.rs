@@ -192,6 +192,8 @@ impl SheetReader {
         }
     }
 
+    /// Parses one line or a list of lines, and files them as a group under each speaker that `name` has, or as shared
+    /// lines if it has none. Mistakes are recorded in `faults`.
     fn group(
         &mut self,
         location: &str,

@@ -2,19 +2,20 @@
 
 mod courtesies;
 mod guesses;
+mod of_clause;
 
-use super::caution::{is_about_person, is_personal, is_plain_rest};
-use super::clauses::{NamesAround, TypedClause, TypedWord, clauses, words_of};
-use super::english::{ClauseForm, ClauseKind, ENGLISH};
-use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, meaning};
-use super::told::{RememberedDetail, ToldByLine, ToldSoFar, detail_subject, pet_kind, stems};
-use super::{AnswerBook, times_said};
+use super::AnswerBook;
+use super::caution::{is_personal, is_plain_rest};
+use super::clauses::{NamesAround, TypedClause, clauses};
+use super::english::ClauseKind;
+use super::meaning::PASSING_WORDS_MAX;
+use super::told::{ToldByLine, ToldSoFar};
 use crate::grammar::STRONG_FEELING;
 use parlor_crisis::Tact;
 use parlor_model::Name;
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::text::nameless::NAMELESS;
-use parlor_world::answers::{ABOUT_PREFIX, TOLD_SYMBOL};
+use parlor_world::answers::TOLD_SYMBOL;
 use parlor_world::{Prompt, PromptLine};
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -91,18 +92,29 @@ pub(super) struct HeardLine<'a> {
 }
 
 impl<'a> HeardLine<'a> {
-    /// `None` if the prompt has no line of `person`.
+    /// Reads the latest line of `person`, along with all that they have told so far. `None` if the prompt has no line of
+    /// theirs.
     pub(super) fn of(book: &'a AnswerBook, prompt: &'a Prompt, person: &Name) -> Option<Self> {
-        let speaker = &prompt.speaker;
         let line = prompt.memory.iter().rfind(|line| line.from == *person)?;
-        let names = NamesAround {
-            own: &speaker.name,
-            other: &|word| book.name_with(word, prompt),
-        };
         let mut heard = Self::alone(book, prompt, line);
         if !person.starts_with(NAMELESS) {
             heard.told.set_name(person.to_string());
         }
+        heard.learn_from_history();
+        Some(heard)
+    }
+
+    /// Reads the person's lines in the prompt's memories and then in its talk, oldest first, to fill in `told`,
+    /// `bare_name` and `previous_line`.
+    fn learn_from_history(&mut self) {
+        let Self {
+            book, prompt, line, ..
+        } = *self;
+        let speaker = &prompt.speaker;
+        let names = NamesAround {
+            own: &speaker.name,
+            other: &|word| book.name_with(word, prompt),
+        };
 
         let mut memories: Vec<_> = prompt
             .chat
@@ -110,19 +122,19 @@ impl<'a> HeardLine<'a> {
             .flat_map(|chat| chat.memories.lines())
             .collect();
         memories.sort_by_key(|recalled| recalled.at);
-        let recalled = memories.into_iter().map(|recalled| match &recalled.source {
+        let recalled_lines = memories.into_iter().map(|recalled| match &recalled.source {
             MemorySource::Own => (&speaker.name, &recalled.text),
             MemorySource::Heard(name) => (name, &recalled.text),
             MemorySource::Notebook => (&line.from, &recalled.text),
         });
-        let latest = prompt.memory.iter().map(|said| (&said.from, &said.text));
+        let talk_lines = prompt.memory.iter().map(|said| (&said.from, &said.text));
 
-        // How a line is read depends on which of its words are names.
+        // How a line is read depends on which of its words are names, so those are part of the cache's key.
         let names_key = (&speaker.name, &speaker.slug, &prompt.present, &prompt.to);
         let mut is_name_wanted = false;
         let mut previous_text = None;
         let mut latest_text = None;
-        for (from, text) in recalled.chain(latest) {
+        for (from, text) in recalled_lines.chain(talk_lines) {
             if *from == speaker.name {
                 is_name_wanted = text.ends_with("your name?");
             } else if *from == line.from {
@@ -130,15 +142,13 @@ impl<'a> HeardLine<'a> {
                     let is_harmless = book.is_harmless(text);
                     Arc::new(ToldByLine::of(&clauses(text, &names), is_harmless))
                 });
-                heard.bare_name = heard.told.add(&told, is_name_wanted);
+                self.bare_name = self.told.add(&told, is_name_wanted);
                 is_name_wanted = false;
                 previous_text = latest_text;
                 latest_text = Some(text);
             }
         }
-
-        heard.previous_line = previous_text;
-        Some(heard)
+        self.previous_line = previous_text;
     }
 
     /// A line without regard to those before it.
@@ -188,6 +198,7 @@ impl<'a> HeardLine<'a> {
         self.own_points.get_or_init(|| self.find_points())
     }
 
+    /// The points to answer, at most [`POINTS_MAX`]. A line is first tried as a whole, and then clause by clause.
     fn find_points(&self) -> Vec<LinePoint> {
         if let Some(point) = self.exact_point() {
             return vec![point];
@@ -206,6 +217,23 @@ impl<'a> HeardLine<'a> {
             return vec![LinePoint::of("insult")];
         }
 
+        let (mut points, unanswered) = self.points_of_clauses(is_unclear);
+        let says_more = unanswered
+            .iter()
+            .any(|clause| clause.words.len() > PASSING_WORDS_MAX)
+            || (points == [LinePoint::of("hello")] && self.has_dark_word());
+        drop_minor_points(&mut points, says_more);
+
+        if points.is_empty() && self.line.sentiment >= STRONG_FEELING && !is_unclear {
+            points.push(LinePoint::of("praise"));
+        }
+        // Of too many points, the last ones are answered.
+        points.split_off(points.len().saturating_sub(POINTS_MAX))
+    }
+
+    /// Returns the points of the clauses, and the clauses for which the speaker has no answer. `is_unclear` says that
+    /// the line has a statement that was not understood.
+    fn points_of_clauses(&self, is_unclear: bool) -> (Vec<LinePoint>, Vec<&TypedClause>) {
         let mut points: Vec<LinePoint> = Vec::new();
         let mut unanswered = Vec::new();
         let mut has_answered_question = false;
@@ -225,49 +253,21 @@ impl<'a> HeardLine<'a> {
             }
         }
 
-        // "I don't know" would be a cold answer to somebody who has told something and then asks.
-        if !has_answered_question
+        // A question without an answer gets "I don't know", unless another question was answered. That would also be a
+        // cold answer to somebody who has told something and then asks.
+        let should_admit_ignorance = !has_answered_question
             && !unanswered
                 .iter()
                 .any(|clause| self.is_unclear_statement(clause))
             && unanswered
                 .iter()
-                .any(|clause| clause.kind == ClauseKind::Asked)
-        {
+                .any(|clause| clause.kind == ClauseKind::Asked);
+        if should_admit_ignorance {
             points.push(LinePoint::of(
                 self.for_unknown_question(&unanswered, is_unclear),
             ));
         }
-
-        let says_more = unanswered
-            .iter()
-            .any(|clause| clause.words.len() > PASSING_WORDS_MAX)
-            || (points == [LinePoint::of("hello")] && self.has_dark_word());
-        // A passing word, such as a greeting, is answered only if it is all that the line says, and then only one is.
-        if says_more || !points.iter().all(is_passing) {
-            points.retain(|point| !is_passing(point));
-        } else {
-            points.truncate(1);
-        }
-        // The same holds for statements that are merely acknowledged.
-        if points.iter().all(is_noted) {
-            points.truncate(1);
-        } else {
-            points.retain(|point| !is_noted(point));
-        }
-        if points.iter().any(|point| point.question == "good-night") {
-            points.retain(|point| point.question != "goodbye");
-        }
-        if points.len() > 1 {
-            // "Sorry, I have to go" asks for no forgiveness.
-            points.retain(|point| point.question != "sorry");
-        }
-
-        if points.is_empty() && self.line.sentiment >= STRONG_FEELING && !is_unclear {
-            points.push(LinePoint::of("praise"));
-        }
-        // Of too many points, the last ones are answered.
-        points.split_off(points.len().saturating_sub(POINTS_MAX))
+        (points, unanswered)
     }
 
     /// The key of the answers to a question among the `unanswered` clauses, which no form has matched.
@@ -326,247 +326,29 @@ impl<'a> HeardLine<'a> {
     fn hints_at_pain(&self) -> bool {
         self.book.crisis.pain(&self.line.text).is_some()
     }
+}
 
-    /// What a clause calls for. One about the person's own life gets no answer about the speaker's, whatever words it
-    /// has: "Tell my family that I am sorry".
-    fn point(&self, clause: &TypedClause) -> Option<LinePoint> {
-        let is_about_own_life =
-            clause.words.iter().any(|word| word.plain == "my") && !says_you(clause);
-        let point = self.matching_point(clause)?;
-        let question = point.question.as_str();
-        // "What do you do when you can't breathe?" asks for no hobby.
-        let may_be_grave = clause.kind == ClauseKind::Asked
-            && clause.words.len() > CUED_WORDS_MAX
-            && !PLAIN_QUESTIONS.contains(&question)
-            && self.hints_at_pain();
-        let is_misplaced = is_about_own_life && ABOUT_THE_SPEAKER.contains(&question);
-        (!is_misplaced && !may_be_grave).then_some(point)
+/// Drops the points that need no answer beside the others. `says_more` is true if the line has content that none of
+/// the points covers.
+fn drop_minor_points(points: &mut Vec<LinePoint>, says_more: bool) {
+    // A passing word, such as a greeting, is answered only if it is all that the line says, and then only one is.
+    if says_more || !points.iter().all(is_passing) {
+        points.retain(|point| !is_passing(point));
+    } else {
+        points.truncate(1);
     }
-
-    /// The point of a clause: one of the world's own questions, else the meaning of a known form, else whatever answer
-    /// shares a word with it.
-    fn matching_point(&self, clause: &TypedClause) -> Option<LinePoint> {
-        let meant = meaning(clause, |_| true);
-        let means = meant.as_ref().map_or("", |meant| &meant.form.means);
-        let world_question = self.book.own_question(clause, &self.prompt.speaker);
-        let says_more = match clause.kind {
-            ClauseKind::Stated => {
-                (is_personal(clause) || !matches!(self.prompt.tact, Tact::Usual))
-                    && clause.words.len() > CUED_WORDS_MAX
-            }
-            ClauseKind::Asked => {
-                is_about_person(clause) && clause.words.len() > PLAIN_QUESTION_WORDS_MAX
-            }
-        };
-        if let Some(world_question) = world_question
-            && !says_more
-            && !ABOUT_THE_PERSON.contains(&means)
-        {
-            return Some(LinePoint::of(world_question));
-        }
-
-        let Some(ClauseMeaning {
-            form,
-            name,
-            topic,
-            form_words,
-        }) = meant
-        else {
-            return self.point_by_shared_word(clause);
-        };
-        if let Some(topic) = topic {
-            return self.about_topic(form, clause, &topic);
-        }
-
-        Some(match form.means.as_str() {
-            "listening" if clause.kind == ClauseKind::Asked => LinePoint::of("listening"),
-            "listening" => return None,
-            TOLD_SYMBOL => noted_point(detail_subject(clause)?),
-            "noted" => self.with_known_value(form, &clause.words[form_words..])?,
-            // A complaint that hints at something painful may be more than a bad day.
-            "bad-day" if !matches!(self.prompt.tact, Tact::Usual) => return None,
-            "talking-about" if self.prompt.topic.is_none() => LinePoint::of("doing"),
-            "and-you" => LinePoint::of(self.question_handed_back()),
-            "introduced" => LinePoint::with("introduced", "you", name?),
-            "opinion" => self.opinion(clause.other.clone()?),
-            "remembered" => match self.told.recall(form, clause) {
-                RememberedDetail::Known(told) => LinePoint::with("remembered", TOLD_SYMBOL, told),
-                RememberedDetail::InDoubt => LinePoint::of("not-sure"),
-                RememberedDetail::NotTold => self.not_told(form),
-            },
-            "more" => self
-                .continued_point()
-                .or_else(|| self.answerable_point(form))?,
-            _ => self
-                .answerable_point(form)
-                .or_else(|| self.point_by_shared_word(clause))?,
-        })
+    // The same holds for statements that are merely acknowledged.
+    if points.iter().all(is_noted) {
+        points.truncate(1);
+    } else {
+        points.retain(|point| !is_noted(point));
     }
-
-    /// The point of a statement that is not remembered, if the `value` after its form is of a known kind.
-    fn with_known_value(&self, form: &ClauseForm, value: &[TypedWord]) -> Option<LinePoint> {
-        let subject = form.subjects.first()?.as_str();
-        let is_known = match subject {
-            "pets" => value
-                .first()
-                .is_some_and(|word| pet_kind(&word.plain).is_some()),
-            "likes" => {
-                stems(value).next().is_some()
-                    && stems(value).all(|stem| {
-                        self.book.liked_stems.contains(stem) || ENGLISH.pastimes.contains(stem)
-                    })
-                    && !self.hints_at_pain()
-            }
-            _ => value.is_empty(),
-        };
-        is_known.then(|| noted_point(subject))
+    if points.iter().any(|point| point.question == "good-night") {
+        points.retain(|point| point.question != "goodbye");
     }
-
-    /// What a form means, or else the wider question, if the speaker can answer it.
-    fn answerable_point(&self, form: &ClauseForm) -> Option<LinePoint> {
-        let mut questions = std::iter::once(&form.means).chain(&form.otherwise);
-        Some(LinePoint {
-            is_further: form.is_further,
-            ..LinePoint::of(questions.find(|question| self.can_answer(question))?)
-        })
-    }
-
-    /// The question of the person's line before, if the speaker has more to say to it.
-    fn continued_point(&self) -> Option<LinePoint> {
-        let before = self.clauses_before();
-        let asked = before
-            .iter()
-            .rfind(|clause| clause.kind == ClauseKind::Asked)?;
-        let question = &meaning(asked, |_| true)?.form.means;
-        let answers = self.book.own_answers(question, &self.prompt.speaker);
-        let has_more = answers
-            .iter()
-            .any(|answer| times_said(answer, self.prompt) == 0);
-        let can_continue = has_more && ABOUT_THE_SPEAKER.contains(&question.as_str());
-        can_continue.then(|| LinePoint::of(question))
-    }
-
-    /// "Do you like jazz?" gets an answer that mentions jazz, before one that admits to having no view.
-    fn about_topic(
-        &self,
-        form: &ClauseForm,
-        clause: &TypedClause,
-        topic: &[TypedWord],
-    ) -> Option<LinePoint> {
-        if form.means == "taste" {
-            let thing = stems(topic).last();
-            let specific_point = self
-                .answer_with(&ABOUT_TASTES, |stem| Some(stem) == thing)
-                .or_else(|| self.point_of_named_like(clause));
-            if specific_point.is_some() {
-                return specific_point;
-            }
-        }
-        if !self.can_answer(&form.means) {
-            return self
-                .answerable_point(form)
-                .or_else(|| self.point_by_shared_word(clause));
-        }
-        // A person's words are never repeated, so the answer has a pronoun for the thing.
-        let pronoun = if form.means == "taste" { "that" } else { "one" };
-        Some(LinePoint::with(&form.means, "topic", pronoun.to_owned()))
-    }
-
-    /// The first of `questions` to which the speaker's first answer has a wanted word.
-    fn answer_with(
-        &self,
-        questions: &[&str],
-        is_wanted: impl Fn(&str) -> bool,
-    ) -> Option<LinePoint> {
-        questions
-            .iter()
-            .find(|question| {
-                let answers = self.book.own_answers(question, &self.prompt.speaker);
-                answers
-                    .first()
-                    .is_some_and(|answer| stems(&words_of(answer)).any(&is_wanted))
-            })
-            .map(|question| LinePoint::of(question))
-    }
-
-    fn not_told(&self, form: &ClauseForm) -> LinePoint {
-        let is_name = form.subjects == ["name"] && self.can_answer("no-name");
-        LinePoint::of(if is_name { "no-name" } else { "not-told" })
-    }
-
-    fn opinion(&self, other: String) -> LinePoint {
-        if self.prompt.quarrels.grudge_against(&other).is_some()
-            && self.can_answer(QUARREL_QUESTION)
-        {
-            return LinePoint::with(QUARREL_QUESTION, "other", other);
-        }
-
-        let specific_question = self
-            .book
-            .slug_of(&other)
-            .map(|slug| format!("{ABOUT_PREFIX}{slug}"))
-            .filter(|question| self.can_answer(question));
-        LinePoint::with(
-            specific_question.as_deref().unwrap_or("opinion"),
-            "other",
-            other,
-        )
-    }
-
-    /// A question of no known form that is about the speaker, or asks about one word: "Who is Pepper?" It gets an
-    /// answer in which the speaker uses one of its words.
-    fn point_by_shared_word(&self, clause: &TypedClause) -> Option<LinePoint> {
-        let wanted: Vec<_> = stems(&clause.words).collect();
-        if clause.kind != ClauseKind::Asked {
-            return None;
-        }
-        if let Some(other) = &clause.other {
-            return Some(self.opinion(other.clone()));
-        }
-        if !says_you(clause) && wanted.len() != 1 {
-            return None;
-        }
-        // "Can I have a bite of your sandwich?" asks for something, not about it.
-        if wanted.len() > SEARCHED_WORDS_MAX || clause.words.iter().any(|word| word.plain == "i") {
-            return None;
-        }
-        self.answer_with(&ABOUT_THE_SPEAKER, |stem| {
-            stem.len() >= TELLING_BYTES_MIN && wanted.contains(&stem)
-        })
-        .or_else(|| self.point_of_named_like(clause))
-    }
-
-    /// A question that names something the speaker likes.
-    fn point_of_named_like(&self, clause: &TypedClause) -> Option<LinePoint> {
-        let like = self.prompt.speaker.likes.iter().find(|like| {
-            let words = words_of(like);
-            let last = stems(&words).last();
-            stems(&clause.words).any(|stem| Some(stem) == last)
-        })?;
-        Some(LinePoint::with("liked", "like", like.clone()))
-    }
-
-    fn clauses_before(&self) -> Vec<TypedClause> {
-        self.previous_line
-            .map_or_else(Vec::new, |text| self.book.clauses_of(text, self.prompt))
-    }
-
-    /// The question that "And you?" stands for: that which the person has just answered.
-    fn question_handed_back(&self) -> &'static str {
-        let before = self.clauses_before();
-        let question = before.iter().chain(&self.clauses).rev().find_map(|clause| {
-            let form = meaning(clause, |form| form.when == Some(ClauseKind::Stated))?.form;
-            match (
-                form.means.as_str(),
-                form.subjects.first().map(String::as_str),
-            ) {
-                ("introduced", _) => Some("who"),
-                ("good-day" | "bad-day", _) => Some("how-are-you"),
-                ("told", Some("origin")) => Some("home"),
-                (_, subject) => subject,
-            }
-        });
-        question.unwrap_or("how-are-you")
+    if points.len() > 1 {
+        // "Sorry, I have to go" asks for no forgiveness.
+        points.retain(|point| point.question != "sorry");
     }
 }
 
