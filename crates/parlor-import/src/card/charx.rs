@@ -70,6 +70,7 @@ fn contains_any(bytes: &[u8], parts: &[&str]) -> bool {
         .any(|part| memchr::memmem::find(bytes, part.as_bytes()).is_some())
 }
 
+/// Reads the card in an archive, with its picture. No file is unpacked to more than `unpacked_max` bytes.
 pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError> {
     check_file_count(bytes)?;
     let mut archive =
@@ -101,7 +102,12 @@ pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError>
         }
     }
 
-    // The card's JSON was used, and perhaps a picture.
+    warn_of_unused_files(&archive, &mut card);
+    Ok(card)
+}
+
+/// Warns if the archive has more files than the card's JSON and its picture.
+fn warn_of_unused_files(archive: &Charx<'_>, card: &mut Card) {
     let used_files = 1 + usize::from(card.picture().is_some());
     let files = archive
         .file_names_raw()
@@ -113,7 +119,6 @@ pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError>
             files - used_files
         ));
     }
-    Ok(card)
 }
 
 /// True if the name of any file in the archive begins with `prefix`.

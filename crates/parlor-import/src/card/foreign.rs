@@ -336,6 +336,7 @@ fn take_lines(file: &mut Members, key: &str) -> String {
     texts.join("\n")
 }
 
+/// Converts Agnai's persona into a description, and moves its greetings, lorebook and inserted note to a card's fields.
 fn move_agnai_fields(file: &mut Members, data: &mut Members) {
     let persona = file.object("persona").unwrap_or_default();
     let attributes = persona.object("attributes").unwrap_or_default();

@@ -37,8 +37,12 @@ pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
             "it has more than {max} punctuation marks: export the character as JSON"
         )));
     }
+    top_level_to_json(&text)
+}
 
-    let mut parser = Parser::new_from_str(&text);
+/// Converts the top-level mapping of the first YAML document to a JSON object, in which only strings are kept.
+fn top_level_to_json(yaml: &str) -> Result<String, CardError> {
+    let mut parser = Parser::new_from_str(yaml);
     let mut fields = Map::new();
     let mut key = None::<Value>;
     let mut depth = 0_usize;

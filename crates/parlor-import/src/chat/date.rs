@@ -80,40 +80,15 @@ impl Stamp {
         if text.len() > STAMP_BYTES_MAX || !text.starts_with(|c| digit(c).is_some()) {
             return None;
         }
-        // The UTF-8 lead bytes of other scripts' digits.
-        let may_have_other_digits = text
-            .bytes()
-            .any(|byte| matches!(byte, 0xd9 | 0xdb | 0xe0 | 0xe1 | 0xef));
-        let text: Cow<'_, str> = if may_have_other_digits {
-            text.chars().map(|c| digit(c).unwrap_or(c)).collect()
-        } else {
-            text.into()
-        };
+        let text = with_ascii_digits(text);
 
-        // Each gap is the text before the number of the same index. Three numbers are the date, and the rest the time.
-        let mut numbers = [0u32; 6];
-        let mut gaps = [""; 6];
-        let mut count = 0;
-        let mut end = 0;
-        let bytes = text.as_bytes();
-        while let Some(gap) = bytes[end..].iter().position(u8::is_ascii_digit) {
-            let start = end + gap;
-            let width = bytes[start..]
-                .iter()
-                .take_while(|b| b.is_ascii_digit())
-                .count();
-            if count == numbers.len() || width > 4 {
-                return None;
-            }
-            gaps[count] = trim_gap(&text[end..start]);
-            numbers[count] = bytes[start..start + width]
-                .iter()
-                .fold(0, |number: u32, digit: &u8| {
-                    10 * number + u32::from(digit - b'0')
-                });
-            count += 1;
-            end = start + width;
-        }
+        // Three numbers are the date, and the rest the time.
+        let StampParts {
+            numbers,
+            gaps,
+            count,
+            end,
+        } = StampParts::of(&text)?;
 
         let (Some(separator), Some(_)) = (separator(gaps[1]), separator(gaps[2])) else {
             return None;
@@ -141,6 +116,65 @@ impl Stamp {
     pub(super) fn at(&self, order: DateOrder) -> Option<NaiveDateTime> {
         let (hour, minute, second) = self.time;
         date(self.numbers, order)?.and_hms_opt(hour, minute, second)
+    }
+}
+
+/// The numbers in a stamp, and the text between them.
+struct StampParts<'a> {
+    numbers: [u32; 6],
+    /// Each gap is the text before the number of the same index.
+    gaps: [&'a str; 6],
+    /// How many numbers were found.
+    count: usize,
+    /// The offset at which the last number ends.
+    end: usize,
+}
+
+impl<'a> StampParts<'a> {
+    /// `None` if `text` has more than six numbers, or one of more than four digits.
+    fn of(text: &'a str) -> Option<Self> {
+        let mut numbers = [0u32; 6];
+        let mut gaps = [""; 6];
+        let mut count = 0;
+        let mut end = 0;
+        let bytes = text.as_bytes();
+        while let Some(gap) = bytes[end..].iter().position(u8::is_ascii_digit) {
+            let start = end + gap;
+            let width = bytes[start..]
+                .iter()
+                .take_while(|b| b.is_ascii_digit())
+                .count();
+            if count == numbers.len() || width > 4 {
+                return None;
+            }
+            gaps[count] = trim_gap(&text[end..start]);
+            numbers[count] = bytes[start..start + width]
+                .iter()
+                .fold(0, |number: u32, digit: &u8| {
+                    10 * number + u32::from(digit - b'0')
+                });
+            count += 1;
+            end = start + width;
+        }
+        Some(Self {
+            numbers,
+            gaps,
+            count,
+            end,
+        })
+    }
+}
+
+/// Replaces the digits of other scripts by ASCII digits.
+fn with_ascii_digits(text: &str) -> Cow<'_, str> {
+    // The UTF-8 lead bytes of other scripts' digits.
+    let may_have_other_digits = text
+        .bytes()
+        .any(|byte| matches!(byte, 0xd9 | 0xdb | 0xe0 | 0xe1 | 0xef));
+    if may_have_other_digits {
+        text.chars().map(|c| digit(c).unwrap_or(c)).collect()
+    } else {
+        text.into()
     }
 }
 

@@ -161,6 +161,8 @@ impl<R: Read> HtmlReader<R> {
         }
     }
 
+    /// Handles an opening tag. By its classes, it may begin a new message, mark or date the current one, or open the
+    /// part that holds the sender's name, the text or an aside.
     fn start_element(&mut self, element: &BytesStart<'_>, tag: &str, skips: &mut Skips) {
         let classes = html_attribute(element, "class");
         let has_class = |wanted: &str| classes.split_whitespace().any(|class| class == wanted);
@@ -181,6 +183,7 @@ impl<R: Read> HtmlReader<R> {
 
         let part = match self.open_elements.last_mut() {
             Some(open) => {
+                // Nested elements with the same tag are counted, so that their end does not close the open part.
                 open.depth += usize::from(open.tag == tag);
                 match tag {
                     "br" | "p" | "li" => self.append_text(" "),

@@ -56,6 +56,8 @@ impl<R: Read> LineReader<R> {
         Ok(false)
     }
 
+    /// Reads up to the next `\n`, `\r` or `\r\n` into `line`, which is cut at [`LINE_BYTES_MAX`]. Returns false at the
+    /// end of the input.
     fn read_raw_line(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
         line.clear();
         let mut is_cut = false;
@@ -65,7 +67,9 @@ impl<R: Read> LineReader<R> {
             if text.is_empty() {
                 break;
             }
-            if std::mem::take(&mut self.is_after_return) && text.starts_with('\n') {
+            // The `\n` of a `\r\n` belongs to the previous line.
+            let follows_return = std::mem::take(&mut self.is_after_return);
+            if follows_return && text.starts_with('\n') {
                 self.input.consume(1);
                 continue;
             }

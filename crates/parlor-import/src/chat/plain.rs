@@ -60,17 +60,7 @@ impl<R: Read> FormatReader for PlainReader<R> {
             }
 
             let Some((name, text)) = split(&self.line, &self.unusual_names) else {
-                match &mut self.open_message {
-                    Some(open) if open.text.len() < TEXT_BYTES_MAX => {
-                        if split_at_colon(&self.line).is_some_and(|(name, _)| can_be_name(name)) {
-                            self.doubtful_line.get_or_insert(self.lines.line);
-                        }
-                        open.text.push(' ');
-                        open.text.push_str(&in_one_line(&self.line, skips));
-                    }
-                    Some(_) => skips.cut += 1,
-                    None => skips.malformed_at(self.lines.line),
-                }
+                self.continue_open_message(skips);
                 continue;
             };
 
@@ -84,6 +74,7 @@ impl<R: Read> FormatReader for PlainReader<R> {
                 skips.media += 1;
                 continue;
             }
+            // A message is complete only when the next one begins.
             if let Some(done) = self.open_message.replace(message) {
                 return Ok(Some(done));
             }
@@ -100,6 +91,24 @@ impl<R: Read> FormatReader for PlainReader<R> {
             )
         }));
         notes
+    }
+}
+
+impl<R: Read> PlainReader<R> {
+    /// Appends the current line, which names no sender, to the open message. Records it as skipped if that message is
+    /// full, or if there is none.
+    fn continue_open_message(&mut self, skips: &mut Skips) {
+        match &mut self.open_message {
+            Some(open) if open.text.len() < TEXT_BYTES_MAX => {
+                if split_at_colon(&self.line).is_some_and(|(name, _)| can_be_name(name)) {
+                    self.doubtful_line.get_or_insert(self.lines.line);
+                }
+                open.text.push(' ');
+                open.text.push_str(&in_one_line(&self.line, skips));
+            }
+            Some(_) => skips.cut += 1,
+            None => skips.malformed_at(self.lines.line),
+        }
     }
 }
 

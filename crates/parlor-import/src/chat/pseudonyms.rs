@@ -53,11 +53,7 @@ impl Pseudonyms {
             let Some(name) = fresh.next() else {
                 break;
             };
-            // A single letter in message text is not treated as a name.
-            let is_distinctive = part.chars().nth(1).is_some() || part.contains(is_wide);
-            // Neither is the number that distinguishes people with the same name.
-            let is_count = part.parse::<u8>().is_ok();
-            if is_distinctive && !is_count && !ORDINARY_WORDS.contains(&lower.as_str()) {
+            if is_recognisable_in_text(part, &lower) {
                 let mut forms = vec![part.to_owned(), lower.clone(), part.to_uppercase()];
                 forms.sort_unstable();
                 forms.dedup();
@@ -121,6 +117,15 @@ impl Pseudonyms {
         out.push_str(&text[copied_to..]);
         out
     }
+}
+
+/// True if this part of a name, whose lower-case form is `lower`, is taken for the name wherever a message has it.
+fn is_recognisable_in_text(part: &str, lower: &str) -> bool {
+    // A single letter in message text is not treated as a name.
+    let is_distinctive = part.chars().nth(1).is_some() || part.contains(is_wide);
+    // Neither is the number that distinguishes people with the same name.
+    let is_count = part.parse::<u8>().is_ok();
+    is_distinctive && !is_count && !ORDINARY_WORDS.contains(&lower)
 }
 
 /// The parts of a name: runs of letters, digits and word-internal marks. A phone number is one part.

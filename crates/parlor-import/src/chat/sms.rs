@@ -195,9 +195,10 @@ impl<R: Read> Sms<R> {
         self.message(vec![contact], from, text, attributes, skips)
     }
 
+    /// Ends the open `<mms>` element and returns its message; `None` if there is none, or if it is skipped.
     fn close_mms(&mut self, skips: &mut Skips) -> Option<ExportMessage> {
         let mms = self.open_mms.take()?;
-        let sent = is_sent(mms.attributes.get("msg_box"), skips)?;
+        let is_from_me = is_sent(mms.attributes.get("msg_box"), skips)?;
         // A group's address lists several numbers; the sender is one of them.
         let address = mms.attributes.get("address");
         let is_group = address.contains('~');
@@ -212,7 +213,7 @@ impl<R: Read> Sms<R> {
             .collect();
 
         let from = match &mms.sender {
-            _ if sent => self.me.clone(),
+            _ if is_from_me => self.me.clone(),
             Some(sender) if is_group => {
                 let sender = self.contacts.find_or_add(sender, "");
                 self.contacts.name(sender)
@@ -225,6 +226,7 @@ impl<R: Read> Sms<R> {
         self.message(people, from, &mms.text, &mms.attributes, skips)
     }
 
+    /// Makes a message in the conversation with `people`, which are sorted indexes of contacts. `None` if it has no text.
     fn message(
         &mut self,
         people: Vec<u32>,

@@ -75,6 +75,7 @@ struct MessageHead<'a> {
 }
 
 impl<'a> MessageHead<'a> {
+    /// Splits the time stamp off the start of a line. `None` for a line without one, which continues a message.
     fn read(line: &'a str) -> Option<Self> {
         let line = line.trim_start_matches(is_space_or_mark);
         if let Some(inside) = line.strip_prefix('[') {
@@ -174,6 +175,7 @@ impl<R: Read> WhatsApp<R> {
         while self.lines.read(&mut self.line, skips)? {
             let head = MessageHead::read(&self.line);
             let style = head.as_ref().map(MessageHead::style);
+            // An export has one style of stamp throughout, so a stamp in another style is part of a message's text.
             let is_quoted = self.style.is_some() && style != self.style;
             let Some(head) = head.filter(|_| !is_quoted) else {
                 self.quoted_lines += u64::from(style.is_some());

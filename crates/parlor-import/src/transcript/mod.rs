@@ -188,16 +188,7 @@ impl CollectedLines {
 impl ReadTranscript {
     /// Adds the lines, and leaves out what a chat has no place for.
     fn with_lines(mut self, mut collected: CollectedLines) -> Result<Self, TranscriptError> {
-        let count_before = collected.lines.len();
-        collected.lines.retain(|line| {
-            let is_unheard = line.audience.characters.as_ref().is_some_and(Vec::is_empty);
-            !(line.audience.is_whisper
-                && (is_unheard || line.speaker == TranscriptSpeaker::Narrator))
-        });
-        self.note_count(
-            "Whispers by or to somebody who is not at the new table, which are left out",
-            count_before - collected.lines.len(),
-        );
+        self.drop_stray_whispers(&mut collected.lines);
         if !self.chat.is_group() {
             // In a chat, the character hears every line that isn't hidden.
             for line in &mut collected.lines {
@@ -230,6 +221,20 @@ impl ReadTranscript {
             ));
         }
         Ok(self)
+    }
+
+    /// Removes the whispers that no character hears, or that have become narration, and notes how many they are.
+    fn drop_stray_whispers(&mut self, lines: &mut Vec<TranscriptLine>) {
+        let count_before = lines.len();
+        lines.retain(|line| {
+            let is_unheard = line.audience.characters.as_ref().is_some_and(Vec::is_empty);
+            !(line.audience.is_whisper
+                && (is_unheard || line.speaker == TranscriptSpeaker::Narrator))
+        });
+        self.note_count(
+            "Whispers by or to somebody who is not at the new table, which are left out",
+            count_before - lines.len(),
+        );
     }
 
     /// Drops dates that can't be true, and says which lines will get another date than their own.

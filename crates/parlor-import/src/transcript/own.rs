@@ -52,6 +52,7 @@ fn opening(chat: &ChatTranscript) -> String {
     format!("{},\n  \"lines\": [", object.trim_end_matches(['\n', '}']))
 }
 
+/// The JSON of one line. Its speaker's name is written only if the file's header does not imply it.
 fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
     let (role, has_own_name) = match line.speaker {
         TranscriptSpeaker::Person => ("user", line.name != chat.person),
@@ -79,6 +80,7 @@ fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
     message
 }
 
+/// Reads a talk from Parlor's own file. Lines by anybody but the person and the talk's characters become narration.
 pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
     if file
         .get::<u32>("version")
@@ -88,21 +90,7 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
     }
     let messages = file.list("lines").ok_or(TranscriptError::Unknown)?;
 
-    let mut characters = audience::names_in(file, "characters");
-    let is_room = !characters.is_empty();
-    if !is_room {
-        characters.push(name_in(file, "character"));
-    }
-    let chat = ChatTranscript {
-        title: file.string("title"),
-        characters,
-        is_room,
-        person: name_in(file, "person"),
-        note: file.text("note"),
-        is_separate: file.get("separate").unwrap_or_default(),
-        is_blank: file.get("blank").unwrap_or_default(),
-        lines: Vec::new(),
-    };
+    let chat = chat_without_lines(file);
 
     let mut lines = CollectedLines::default();
     let mut by_others = 0;
@@ -136,6 +124,25 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
         by_others,
     );
     read.with_lines(lines)
+}
+
+/// Reads the talk's title, members and settings. Only a room's file lists `characters`.
+fn chat_without_lines(file: &Members) -> ChatTranscript {
+    let mut characters = audience::names_in(file, "characters");
+    let is_room = !characters.is_empty();
+    if !is_room {
+        characters.push(name_in(file, "character"));
+    }
+    ChatTranscript {
+        title: file.string("title"),
+        characters,
+        is_room,
+        person: name_in(file, "person"),
+        note: file.text("note"),
+        is_separate: file.get("separate").unwrap_or_default(),
+        is_blank: file.get("blank").unwrap_or_default(),
+        lines: Vec::new(),
+    }
 }
 
 fn speaker_of(

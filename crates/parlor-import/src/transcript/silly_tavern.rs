@@ -58,6 +58,7 @@ pub(super) fn write(chat: &ChatTranscript, position: PiecePosition) -> String {
         .collect()
 }
 
+/// One line as a SillyTavern message. What that format has no field for goes into `extra`.
 fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
     let (name, mut extra) = match line.speaker {
         TranscriptSpeaker::Person if line.name.is_empty() => (chat.person.as_str(), json!({})),
@@ -130,6 +131,8 @@ struct MessageReader {
 }
 
 impl MessageReader {
+    /// Adds the message with this number as a line, unless it is one of SillyTavern's own notices. A character's line
+    /// gets the index of its name in `speakers`, which [`Self::finish`] replaces by a seat.
     fn read(&mut self, message: &Members, number: usize) -> Result<(), TranscriptError> {
         let name = name_in(message, "name");
         let is_hidden = message.get("is_system") == Some(true);
@@ -173,6 +176,8 @@ impl MessageReader {
         self.lines.push(line)
     }
 
+    /// Decides which speakers are the talk's characters, and assembles the talk with notes on what was changed.
+    /// `partner` is the name of the character for whom it is imported.
     fn finish(
         mut self,
         header: &Members,
@@ -186,7 +191,7 @@ impl MessageReader {
         });
 
         let is_room = !self.seated.is_empty();
-        let mut characters = self.seated;
+        let mut characters = std::mem::take(&mut self.seated);
         let seats: Vec<_> = cast
             .characters
             .into_iter()
@@ -198,15 +203,11 @@ impl MessageReader {
             .iter()
             .filter(|line| line.speaker == TranscriptSpeaker::Narrator)
             .count();
-        for (number, line) in (1..).zip(lines.iter_mut()) {
-            if let TranscriptSpeaker::Character(speaker) = line.speaker {
-                match cast.character_of[speaker].and_then(|index| seats[index]) {
-                    Some(index) => line.speaker = TranscriptSpeaker::Character(index),
-                    None => narrate(line, number)?,
-                }
-            }
-        }
+        seat_speakers(lines, |speaker| {
+            cast.character_of[speaker].and_then(|index| seats[index])
+        })?;
 
+        // The person may have changed their name. The talk gets the latest one, and the greeting the first.
         let mut names = lines
             .iter()
             .filter(|line| line.speaker == TranscriptSpeaker::Person && !line.name.is_empty())
@@ -235,6 +236,13 @@ impl MessageReader {
             chat,
             notes: cast.notes,
         };
+        self.note_counts(&mut read, narrated);
+        read.notes.extend(settings_left_out(header));
+        read.with_lines(self.lines)
+    }
+
+    /// Adds a note for each kind of message that was changed or left out. `narrated` counts those of a narrator.
+    fn note_counts(&self, read: &mut ReadTranscript, narrated: usize) {
         read.note_count(
             "A narrator's messages and comments, which become narration",
             narrated,
@@ -251,9 +259,24 @@ impl MessageReader {
             "Messages whose attached picture, file or reasoning is left out",
             self.with_attachment,
         );
-        read.notes.extend(settings_left_out(header));
-        read.with_lines(self.lines)
     }
+}
+
+/// Replaces the speaker's index in each character's line by `seat_of_speaker`. A line whose speaker has no seat becomes
+/// narration.
+fn seat_speakers(
+    lines: &mut [TranscriptLine],
+    seat_of_speaker: impl Fn(usize) -> Option<usize>,
+) -> Result<(), TranscriptError> {
+    for (number, line) in (1..).zip(lines) {
+        if let TranscriptSpeaker::Character(speaker) = line.speaker {
+            match seat_of_speaker(speaker) {
+                Some(seat) => line.speaker = TranscriptSpeaker::Character(seat),
+                None => narrate(line, number)?,
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The index of a character among `characters`, to which it is added if it is new. `None` for a nameless character

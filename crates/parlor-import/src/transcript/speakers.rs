@@ -104,6 +104,7 @@ impl SpeakerTally {
         Ok(index)
     }
 
+    /// Decides who the characters are, and which of them each speaker is. If none is found, the header's is used.
     pub(super) fn cast(&self, hints: CastHints<'_>) -> TranscriptCast {
         let found = self.characters(hints);
         let mut characters: Vec<_> = found
@@ -133,6 +134,7 @@ impl SpeakerTally {
         }
     }
 
+    /// The speakers who are characters, grouped so that each entry has all the names of one character.
     fn characters(&self, hints: CastHints<'_>) -> Vec<SpeakerAliases<'_>> {
         let (marked, mut unmarked): (Vec<_>, Vec<_>) = self
             .speakers
