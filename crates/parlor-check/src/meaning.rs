@@ -3,6 +3,7 @@
 use super::cast::{self, CheckedCast};
 use super::context::CheckContext;
 use super::findings::Diagnosis;
+use super::places::Places;
 use super::{answers, crisis, dialects, faces, places, plot, routes};
 use chrono::NaiveDate;
 use parlor_model::conversations::pace::{InvalidPace, Pace};
@@ -15,7 +16,7 @@ use parlor_model::text::spelling::{shorten, suggest};
 use parlor_world::file::{ScheduleTable, WorldFile};
 use parlor_world::schedule::ScheduleError;
 use parlor_world::{
-    Access, CastIndex, DialectSpec, OwnedCast, Schedule, TriggerStart, Visiting, World,
+    Access, CastIndex, DialectSpec, OwnedCast, Routing, Schedule, TriggerStart, Visiting, World,
     WorldEdition,
 };
 use serde_json::Value;
@@ -37,23 +38,12 @@ impl CheckContext<'_> {
         }
         let mut cast = cast::check(self, &file.characters, file.world.dialect.as_deref());
 
-        let has_people = file.routing.answers.is_some() || file.mechanics.contains_key("rooms");
-        if file.characters.len() == 1 && !has_people {
-            let message = "there is only 1 [[characters]], who has nobody to talk with";
-            let help =
-                "add another character, or add [mechanics.rooms] to let people talk with this one";
-            self.report_with_help("/characters", message, help);
-        }
+        self.check_somebody_to_talk_with(&file);
 
         let places = places::check(self, &file.places, &dialects);
         places::assign(self, &file, &places, &mut cast);
 
-        let has_bots = file.mechanics.contains_key("bots");
-        let routing = routes::routing(self, &file.routing, has_bots, name.as_ref(), &cast);
-        if let (Some(routing), Some(name)) = (&routing, &name) {
-            routes::check_place_inboxes(self, routing, name, &places.list);
-        }
-        routes::check_aliases(self, &file.trigger.aliases);
+        let routing = self.checked_routing(&file, name.as_ref(), &cast, &places);
 
         self.check_mechanic_references(&file.mechanics, &dialects, &cast);
         let access = self.access(&file);
@@ -68,6 +58,7 @@ impl CheckContext<'_> {
         let faces = file.world.faces.as_deref();
         let faces = faces::find(self, faces, &mut cast.characters);
 
+        // A missing name or routing ends the check only here, so that all other problems are reported too.
         let name = name?;
         let world = World {
             title: file.world.title.unwrap_or_else(|| name.to_string()),
@@ -109,6 +100,35 @@ impl CheckContext<'_> {
         let world = world.indexed();
         self.check_mechanic_settings(&world);
         Some(world)
+    }
+
+    /// Reports a world whose only character can't be talked to by people either.
+    fn check_somebody_to_talk_with(&self, file: &WorldFile) {
+        let has_people = file.routing.answers.is_some() || file.mechanics.contains_key("rooms");
+        if file.characters.len() == 1 && !has_people {
+            let message = "there is only 1 [[characters]], who has nobody to talk with";
+            let help =
+                "add another character, or add [mechanics.rooms] to let people talk with this one";
+            self.report_with_help("/characters", message, help);
+        }
+    }
+
+    /// Checks `[routing]`, the inboxes of the places and the trigger's aliases. `None` if the routing is unusable, or the
+    /// world has no valid `name`.
+    fn checked_routing(
+        &self,
+        file: &WorldFile,
+        name: Option<&Slug>,
+        cast: &CheckedCast,
+        places: &Places,
+    ) -> Option<Routing> {
+        let has_bots = file.mechanics.contains_key("bots");
+        let routing = routes::routing(self, &file.routing, has_bots, name, cast);
+        if let (Some(routing), Some(name)) = (&routing, name) {
+            routes::check_place_inboxes(self, routing, name, &places.list);
+        }
+        routes::check_aliases(self, &file.trigger.aliases);
+        routing
     }
 
     /// Lets each mechanic check its settings against the world, unless an earlier problem has left the world
@@ -264,6 +284,7 @@ impl CheckContext<'_> {
         faults
     }
 
+    /// Checks `[schedule]`, which a world that starts by cron must have. `None` if it is absent or invalid.
     fn parse_schedule(
         &self,
         schedule: Option<&ScheduleTable>,

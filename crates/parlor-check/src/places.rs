@@ -31,6 +31,7 @@ impl Places {
     }
 }
 
+/// Checks `[[places]]`. A place is left out if its slug is invalid, or if an earlier one has its name or slug.
 pub(super) fn check(
     context: &CheckContext<'_>,
     tables: &[PlaceTable],
@@ -59,21 +60,7 @@ pub(super) fn check(
             continue;
         };
 
-        if places.by_word.contains_key(&table.name) {
-            let message = format!("there are two places '{}'", shorten(&table.name));
-            context.report_with_help(&at("name"), message, "give one of them another name");
-            continue;
-        }
-        if places.by_word.contains_key(slug.as_str()) {
-            context.report_lazily(&at("slug"), || {
-                let message = format!("there are two places with the slug '{slug}'");
-                (
-                    message,
-                    cast::slug_conflict_advice(&table.name, |slug| {
-                        !places.by_word.contains_key(slug.as_str())
-                    }),
-                )
-            });
+        if report_clash(context, &places, table, &slug, at) {
             continue;
         }
         if let Some(port) = table.port {
@@ -113,6 +100,33 @@ pub(super) fn check(
         route_via(context, &mut places, index, via, &at);
     }
     places
+}
+
+/// Reports it, and returns true, if one of `places` already has the name of `table` or this slug. `at` gives the pointer
+/// to a key of `table`.
+fn report_clash(
+    context: &CheckContext<'_>,
+    places: &Places,
+    table: &PlaceTable,
+    slug: &Slug,
+    at: impl Fn(&str) -> String,
+) -> bool {
+    if places.by_word.contains_key(&table.name) {
+        let message = format!("there are two places '{}'", shorten(&table.name));
+        context.report_with_help(&at("name"), message, "give one of them another name");
+        return true;
+    }
+    if places.by_word.contains_key(slug.as_str()) {
+        context.report_lazily(&at("slug"), || {
+            let message = format!("there are two places with the slug '{slug}'");
+            let help = cast::slug_conflict_advice(&table.name, |slug| {
+                !places.by_word.contains_key(slug.as_str())
+            });
+            (message, help)
+        });
+        return true;
+    }
+    false
 }
 
 /// Routes the way to the place at `index` through the place `via`, and reports cycles.
@@ -193,19 +207,9 @@ pub(super) fn assign(
         context.report_with_help("/routing/inbox", message, help);
     }
 
-    let friends: Vec<Vec<Slug>> = {
-        let slugs_by_word: HashMap<&str, &Slug> = cast
-            .characters
-            .iter()
-            .flat_map(|c| [(c.name.as_str(), &c.slug), (c.slug.as_str(), &c.slug)])
-            .collect();
-        file.characters
-            .iter()
-            .enumerate()
-            .map(|(index, table)| resolve_friends(context, index, table, cast, &slugs_by_word))
-            .collect()
-    };
+    let friends = friends_of_each(context, file, cast);
 
+    // A faulty character is missing from the cast, so tables are matched to it by name.
     let index_by_name: HashMap<Name, usize> = cast
         .characters
         .iter()
@@ -234,6 +238,24 @@ pub(super) fn assign(
     if needing_mechanic.is_some() && places.complete {
         check_capacity(context, places, cast.characters.len());
     }
+}
+
+/// Resolves the friends of each `[[characters]]` table, in the order of the file.
+fn friends_of_each(
+    context: &CheckContext<'_>,
+    file: &WorldFile,
+    cast: &CheckedCast,
+) -> Vec<Vec<Slug>> {
+    let slugs_by_word: HashMap<&str, &Slug> = cast
+        .characters
+        .iter()
+        .flat_map(|c| [(c.name.as_str(), &c.slug), (c.slug.as_str(), &c.slug)])
+        .collect();
+    file.characters
+        .iter()
+        .enumerate()
+        .map(|(index, table)| resolve_friends(context, index, table, cast, &slugs_by_word))
+        .collect()
 }
 
 /// If every place has a capacity, their total must exceed the size of the cast, or nobody could ever move.

@@ -21,6 +21,7 @@ use parlor_world::plot::{CircleNames, FactBook, PersonCondition, WorldPlot, id_o
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
+/// Checks and builds the world's plot: its date, facts, values, actions and mystery.
 pub(super) fn check(
     context: &CheckContext<'_>,
     file: &WorldFile,
@@ -28,14 +29,7 @@ pub(super) fn check(
     places: &[Place],
     phrases: &CrisisHelp,
 ) -> WorldPlot {
-    let date = match file.world.date.as_deref().map(StoryDate::parse) {
-        Some(Ok(date)) => date,
-        Some(Err(error)) => {
-            context.report("/world/date", error.to_string());
-            StoryDate::default()
-        }
-        None => StoryDate::default(),
-    };
+    let date = checked_date(context, file);
     if file.facts.is_empty()
         && file.values.is_empty()
         && file.actions.is_empty()
@@ -50,21 +44,7 @@ pub(super) fn check(
         };
     }
 
-    let numbered = file.facts.iter().enumerate();
-    let check = PlotCheck {
-        context,
-        file,
-        is_cast_complete: cast.complete,
-        names: CircleNames::new(cast.characters.iter(), places.iter()),
-        in_cast: cast
-            .characters
-            .iter()
-            .flat_map(|character| character.memberships())
-            .collect(),
-        named_facts: numbered
-            .filter_map(|(index, fact)| Some((fact.id.as_deref()?, index)))
-            .collect(),
-    };
+    let check = PlotCheck::new(context, file, cast, places);
 
     let mut facts = FactBook::default();
     facts.extend(phrases, check.facts().into_iter().map(Arc::new));
@@ -81,6 +61,7 @@ pub(super) fn check(
             (action.name.clone(), rule)
         })
         .collect();
+
     WorldPlot {
         facts,
         values: ValueRules::new(values, rules_of_actions),
@@ -93,6 +74,44 @@ pub(super) fn check(
         is_date_chosen: file.world.date.is_some(),
         reserves_save_data: file.world.reserve_save_data,
         players_only_play: file.world.players_only_play,
+    }
+}
+
+/// The date under `[world]`, or the default if it is absent or invalid.
+fn checked_date(context: &CheckContext<'_>, file: &WorldFile) -> StoryDate {
+    match file.world.date.as_deref().map(StoryDate::parse) {
+        Some(Ok(date)) => date,
+        Some(Err(error)) => {
+            context.report("/world/date", error.to_string());
+            StoryDate::default()
+        }
+        None => StoryDate::default(),
+    }
+}
+
+impl<'a> PlotCheck<'a> {
+    /// Indexes the names that a plot may refer to: those of characters, groups, places and facts.
+    fn new(
+        context: &'a CheckContext<'a>,
+        file: &'a WorldFile,
+        cast: &'a CheckedCast,
+        places: &'a [Place],
+    ) -> Self {
+        let numbered_facts = file.facts.iter().enumerate();
+        Self {
+            context,
+            file,
+            is_cast_complete: cast.complete,
+            names: CircleNames::new(cast.characters.iter(), places.iter()),
+            in_cast: cast
+                .characters
+                .iter()
+                .flat_map(|character| character.memberships())
+                .collect(),
+            named_facts: numbered_facts
+                .filter_map(|(index, fact)| Some((fact.id.as_deref()?, index)))
+                .collect(),
+        }
     }
 }
 

@@ -182,19 +182,22 @@ fn checked_template(
         InboxKind::Shared => return Some(template),
     };
 
-    for name in PLACEHOLDERS {
-        if template.uses(name) && name != "world" && !placeholders.contains(&name) {
-            let allowed: Vec<_> = placeholders
-                .iter()
-                .map(|allowed| format!("{{{allowed}}}"))
-                .collect();
-            let message =
-                format!("'{key}' uses {{{name}}}, which the inbox of {owner} doesn't have");
-            let help = format!("use {} and {{world}}", allowed.join(", "));
-            context.report_with_help(at, message, &help);
-        }
+    let is_foreign =
+        |name: &&str| template.uses(name) && *name != "world" && !placeholders.contains(name);
+    for name in PLACEHOLDERS.into_iter().filter(is_foreign) {
+        let message = format!("'{key}' uses {{{name}}}, which the inbox of {owner} doesn't have");
+        context.report_with_help(at, message, &placeholder_advice(placeholders));
     }
     Some(template)
+}
+
+/// Advises to use only these placeholders, and `{world}`, which every inbox has.
+fn placeholder_advice(placeholders: &[&str]) -> String {
+    let allowed: Vec<_> = placeholders
+        .iter()
+        .map(|allowed| format!("{{{allowed}}}"))
+        .collect();
+    format!("use {} and {{world}}", allowed.join(", "))
 }
 
 /// Checks that each character's inbox is unique and has a name that a broker accepts.

@@ -22,8 +22,41 @@ pub(super) fn derive<'a>(
         .map(|(name, written)| written.is_none().then(|| bare_slug(name)))
         .collect();
 
+    let contested = contested_slugs(entries.clone(), &derived);
+    if contested.is_empty() {
+        return derived;
+    }
+
+    let written = entries
+        .clone()
+        .filter_map(|(_, slug)| Slug::new(slug?).ok());
+    let uncontested = derived
+        .iter()
+        .flatten()
+        .filter(|slug| !contested.contains(*slug));
+    let mut taken: HashSet<Slug> = written.chain(uncontested.cloned()).collect();
+    entries
+        .map(|(name, _)| name)
+        .zip(derived)
+        .map(|(name, derived)| {
+            let derived = derived?;
+            if !contested.contains(&derived) {
+                return Some(derived);
+            }
+            // The first candidate that is still free is taken.
+            let distinct_slug = Slug::unique_to_name(name).find(|slug| taken.insert(slug.clone()));
+            Some(distinct_slug.unwrap_or(derived))
+        })
+        .collect()
+}
+
+/// The slugs that several different names yield. `derived` has the bare slug of each entry that has no explicit one.
+fn contested_slugs<'a>(
+    entries: impl Iterator<Item = (&'a str, Option<&'a str>)>,
+    derived: &[Option<Slug>],
+) -> HashSet<Slug> {
     let mut claims: HashMap<Slug, Claim<'_>> = HashMap::with_capacity(derived.len());
-    for ((name, written), derived) in entries.clone().zip(&derived) {
+    for ((name, written), derived) in entries.zip(derived) {
         let slug = match (written, derived) {
             (None, Some(derived)) => derived.clone(),
             // The slug is claimed explicitly, so any other name that yields it gets a different one.
@@ -39,35 +72,10 @@ pub(super) fn derive<'a>(
         claim.is_contested |= claim.name.to_lowercase() != name.to_lowercase();
     }
 
-    let contested: HashSet<&Slug> = claims
-        .iter()
+    claims
+        .into_iter()
         .filter(|(_, claim)| claim.is_contested)
         .map(|(slug, _)| slug)
-        .collect();
-    if contested.is_empty() {
-        return derived;
-    }
-
-    let written = entries
-        .clone()
-        .filter_map(|(_, slug)| Slug::new(slug?).ok());
-    let uncontested = derived
-        .iter()
-        .flatten()
-        .filter(|slug| !contested.contains(slug));
-    let mut taken: HashSet<Slug> = written.chain(uncontested.cloned()).collect();
-    entries
-        .map(|(name, _)| name)
-        .zip(derived)
-        .map(|(name, derived)| {
-            let derived = derived?;
-            if !contested.contains(&derived) {
-                return Some(derived);
-            }
-            // The first candidate that is still free is taken.
-            let distinct_slug = Slug::unique_to_name(name).find(|slug| taken.insert(slug.clone()));
-            Some(distinct_slug.unwrap_or(derived))
-        })
         .collect()
 }
 

@@ -37,6 +37,7 @@ impl PlotCheck<'_> {
         actions
     }
 
+    /// Checks and builds one action, with its condition, change and rules. `at` is the pointer to its table.
     fn action(&self, table: &WorldActionTable, at: &str) -> WorldAction {
         let parameters = complete_parameters(&table.parameters).unwrap_or_else(|reason| {
             let message = format!("'parameters' is no usable JSON Schema: {reason}");

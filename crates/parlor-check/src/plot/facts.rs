@@ -9,6 +9,7 @@ use parlor_world::plot::{Fact, FactQuestion, FactSecrecy, derived_question};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 impl PlotCheck<'_> {
+    /// Checks and builds the facts, in the order of the file.
     pub(super) fn facts(&self) -> Vec<Fact> {
         let facts: Vec<_> = self
             .file
@@ -18,6 +19,20 @@ impl PlotCheck<'_> {
             .map(|(index, table)| self.fact(index, table))
             .collect();
 
+        self.report_duplicate_facts(&facts);
+
+        for index in never_told(&facts) {
+            let message =
+                "this condition can never be met: the secrets that it needs wait for each other";
+            let help = "let one of them be told without the others";
+            self.context
+                .report_with_help(&format!("/facts/{index}/tell_if"), message, help);
+        }
+        facts
+    }
+
+    /// Reports each fact that has the name or the uid of an earlier one. A fact without an `id` is named by its text.
+    fn report_duplicate_facts(&self, facts: &[Fact]) {
         let mut ids = HashSet::new();
         let mut names = HashSet::new();
         for (index, fact) in facts.iter().enumerate() {
@@ -43,38 +58,18 @@ impl PlotCheck<'_> {
                 );
             }
         }
-
-        for index in never_told(&facts) {
-            let message =
-                "this condition can never be met: the secrets that it needs wait for each other";
-            let help = "let one of them be told without the others";
-            self.context
-                .report_with_help(&format!("/facts/{index}/tell_if"), message, help);
-        }
-        facts
     }
 
+    /// Checks and builds the fact at `index` in the file.
     fn fact(&self, index: usize, table: &FactTable) -> Fact {
         let at = |key: &str| format!("/facts/{index}/{key}");
+        // This call only reports an invalid uid. The fact's id comes from `fact_id_at`.
         self.context.parse_uid(table.uid.as_deref(), &at("uid"));
         let text = table.text.trim();
         if text.is_empty() && !table.text.is_empty() {
             self.context.report(&at("text"), "'text' is empty");
         }
-        if table.tell_if.is_some() && !table.secret {
-            self.context.report_with_help(
-                &at("tell_if"),
-                "only a secret has a condition",
-                "add secret = true",
-            );
-        }
-        if table.gossip.is_some() && table.secret {
-            self.context.report_with_help(
-                &at("gossip"),
-                "a secret never travels as gossip",
-                "leave 'gossip' out",
-            );
-        }
+        self.check_secrecy(table, at);
 
         // By default, nobody knows a fact that the game finds, and everybody knows any other.
         let default_knowers = table.found_by_game.then_some(&[][..]);
@@ -103,6 +98,24 @@ impl PlotCheck<'_> {
             replies: self.replies(table, &at("replies")),
             question: self.question(table, &at("question_after")),
             ..Fact::new(self.fact_id_at(index), text.to_owned(), known_by)
+        }
+    }
+
+    /// Reports keys that contradict the fact's `secret`. `at` gives the pointer to a key of `table`.
+    fn check_secrecy(&self, table: &FactTable, at: impl Fn(&str) -> String) {
+        if table.tell_if.is_some() && !table.secret {
+            self.context.report_with_help(
+                &at("tell_if"),
+                "only a secret has a condition",
+                "add secret = true",
+            );
+        }
+        if table.gossip.is_some() && table.secret {
+            self.context.report_with_help(
+                &at("gossip"),
+                "a secret never travels as gossip",
+                "leave 'gossip' out",
+            );
         }
     }
 

@@ -7,6 +7,7 @@ use parlor_world::plot::tables::MysteryTable;
 use parlor_world::plot::{EvidenceQuestion, Mystery};
 
 impl PlotCheck<'_> {
+    /// Checks that the mystery can be solved, and builds it. `None` if its culprit is missing or is not a character.
     pub(super) fn mystery(&self, table: &MysteryTable, cast: &[Character]) -> Option<Mystery> {
         let fact_count = self.file.facts.len();
         if table.facts_min > fact_count {

@@ -30,6 +30,7 @@ impl PlotCheck<'_> {
         rules.collect()
     }
 
+    /// Checks one entry of `[values]`. `None` if its `start` is invalid or out of bounds.
     fn value_rule(&self, table: &ValueTable, at: &str) -> Option<ValueRule> {
         let start_pointer = format!("{at}/start");
         let Some(start) = StoryValue::from_json(&table.start) else {
@@ -78,6 +79,7 @@ impl PlotCheck<'_> {
         StoryValue::from_json(&table.start)
     }
 
+    /// Checks the `values` of a condition. An entry that names no value, or doesn't suit its value's kind, is left out.
     pub(super) fn value_conditions(
         &self,
         written: &Map<String, Value>,
