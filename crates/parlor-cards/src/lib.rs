@@ -181,6 +181,7 @@ impl Card {
         Ok(card)
     }
 
+    /// Makes a card of its parsed JSON, and adds to `warnings` what can't be used. Fails if it has no name.
     fn new(
         version: Version,
         outer: Members,

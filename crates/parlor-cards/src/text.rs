@@ -109,43 +109,8 @@ impl Card {
             return Ok(card);
         }
 
-        for ((key, label, new), (_, _, old)) in text.texts().into_iter().zip(before.texts()) {
-            if new != old {
-                check_length(label, new)?;
-                card.data.put(key, new);
-            }
-        }
-        for ((key, new), (_, old)) in text.lists().into_iter().zip(before.lists()) {
-            if new != old {
-                check_count("greetings", new.len(), GREETINGS_MAX)?;
-                card.data.put(key, new);
-            }
-        }
-
-        if text.note != before.note
-            && let Some(note) = &text.note
-        {
-            check_length("character's note", note)?;
-            card.put_note(note);
-        }
-        if text.creator != before.creator
-            && let Some(creator) = &text.creator
-        {
-            check_length("creator", creator)?;
-            card.data.put("creator", creator);
-        }
-        if text.about != before.about
-            && let Some(about) = &text.about
-        {
-            check_length("public introduction", about)?;
-            card.edit_parlor_extension(|own| own.put("about", about));
-        }
-        if text.tags != before.tags
-            && let Some(tags) = &text.tags
-        {
-            check_count("tags", tags.len(), TAGS_MAX)?;
-            card.data.put("tags", tags);
-        }
+        card.put_changed_fields(text, &before)?;
+        card.put_changed_optional_fields(text, &before)?;
 
         let keeps_lore = text.lore.len() == before.lore.len()
             && text
@@ -160,6 +125,57 @@ impl Card {
         Self::from_json(card.to_v3_json().as_bytes()).map(|read| read.with_picture(card.picture))
     }
 
+    /// Writes the texts and the lists of greetings that differ from those `before`.
+    fn put_changed_fields(&mut self, text: &CardText, before: &CardText) -> Result<(), CardError> {
+        for ((key, label, new), (_, _, old)) in text.texts().into_iter().zip(before.texts()) {
+            if new != old {
+                check_length(label, new)?;
+                self.data.put(key, new);
+            }
+        }
+        for ((key, new), (_, old)) in text.lists().into_iter().zip(before.lists()) {
+            if new != old {
+                check_count("greetings", new.len(), GREETINGS_MAX)?;
+                self.data.put(key, new);
+            }
+        }
+        Ok(())
+    }
+
+    /// Writes the note, creator, introduction and tags, each only if it is given and differs from the one `before`.
+    fn put_changed_optional_fields(
+        &mut self,
+        text: &CardText,
+        before: &CardText,
+    ) -> Result<(), CardError> {
+        if text.note != before.note
+            && let Some(note) = &text.note
+        {
+            check_length("character's note", note)?;
+            self.put_note(note);
+        }
+        if text.creator != before.creator
+            && let Some(creator) = &text.creator
+        {
+            check_length("creator", creator)?;
+            self.data.put("creator", creator);
+        }
+        if text.about != before.about
+            && let Some(about) = &text.about
+        {
+            check_length("public introduction", about)?;
+            self.edit_parlor_extension(|own| own.put("about", about));
+        }
+        if text.tags != before.tags
+            && let Some(tags) = &text.tags
+        {
+            check_count("tags", tags.len(), TAGS_MAX)?;
+            self.data.put("tags", tags);
+        }
+        Ok(())
+    }
+
+    /// Replaces the lorebook's entries by `lore`. Entries beyond the limit, which an editor is not shown, are kept.
     fn put_lore(&mut self, lore: &[LoreEntryText]) -> Result<(), CardError> {
         check_count("lorebook entries", lore.len(), LORE_ENTRIES_MAX)?;
         let mut entries: Vec<_> = lore

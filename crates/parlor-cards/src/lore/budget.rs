@@ -58,28 +58,13 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
         let by_priority = requests[*b].priority.total_cmp(&requests[*a].priority);
         by_priority.then(b.cmp(a))
     });
-    let (mut constant, others): (Vec<usize>, Vec<usize>) = by_priority
+    let (constant, others): (Vec<usize>, Vec<usize>) = by_priority
         .into_iter()
         .partition(|index| requests[*index].constant);
 
-    let wanted_by_constant: usize = constant.iter().map(|index| requests[*index].tokens).sum();
-    if wanted_by_constant > budget.constant_tokens {
-        constant.truncate(budget.constant_entries_max());
-    }
-    // Shortest first, so that the unused part of their share goes to the others.
-    constant.sort_by_key(|index| requests[*index].tokens);
-    let mut constant_tokens_left = budget.constant_tokens;
-    let mut entries_left = constant.len();
-    for index in constant {
-        let tokens = requests[index]
-            .tokens
-            .min(constant_tokens_left / entries_left);
-        shares[index] = Some(tokens);
-        constant_tokens_left -= tokens;
-        entries_left -= 1;
-    }
+    let used = share_among_constant(requests, constant, budget, &mut shares);
 
-    let used = budget.constant_tokens - constant_tokens_left;
+    // The other entries get what is left, but always a minimum part of the budget.
     let mut keyed_tokens_left = budget
         .tokens
         .saturating_sub(used)
@@ -92,6 +77,32 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
         }
     }
     shares
+}
+
+/// Fills in the `shares` of the constant entries, whose indexes are given most important first. Returns how many tokens
+/// they take together.
+fn share_among_constant(
+    requests: &[TokenRequest],
+    mut constant: Vec<usize>,
+    budget: LoreBudget,
+    shares: &mut [Option<usize>],
+) -> usize {
+    let wanted_tokens: usize = constant.iter().map(|index| requests[*index].tokens).sum();
+    if wanted_tokens > budget.constant_tokens {
+        constant.truncate(budget.constant_entries_max());
+    }
+
+    // Shortest first, so that the unused part of their share goes to the others.
+    constant.sort_by_key(|index| requests[*index].tokens);
+    let mut tokens_left = budget.constant_tokens;
+    let mut entries_left = constant.len();
+    for index in constant {
+        let tokens = requests[index].tokens.min(tokens_left / entries_left);
+        shares[index] = Some(tokens);
+        tokens_left -= tokens;
+        entries_left -= 1;
+    }
+    budget.constant_tokens - tokens_left
 }
 
 #[cfg(test)]

@@ -76,7 +76,8 @@ impl LoreEntryOptions {
         }
     }
 
-    /// Writes those that differ from the entry's own. If it `needs_patterns`, keys between slashes become regular expressions.
+    /// Writes the options that differ from the entry's own. With `needs_patterns`, keys between slashes become regular
+    /// expressions.
     pub(super) fn write(&self, entry: &mut Members, needs_patterns: bool) {
         let before = Self::of(entry);
         if self.secondary_keys != before.secondary_keys {
@@ -87,16 +88,18 @@ impl LoreEntryOptions {
             entry.put("insertion_order", &json_number(self.order));
         }
         if self.position != before.position {
-            entry.put(
-                "position",
-                &if self.position == 0 {
-                    "before_char"
-                } else {
-                    "after_char"
-                },
-            );
+            let position_name = if self.position == 0 {
+                "before_char"
+            } else {
+                "after_char"
+            };
+            entry.put("position", &position_name);
         }
+        self.write_extensions(&before, entry, needs_patterns);
+    }
 
+    /// Writes the options that the card format has no field for, if they differ from those `before`.
+    fn write_extensions(&self, before: &Self, entry: &mut Members, needs_patterns: bool) {
         let mut changes: Vec<_> = self
             .extensions()
             .into_iter()

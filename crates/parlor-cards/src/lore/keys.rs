@@ -259,6 +259,8 @@ impl KeysBuilder {
         ids
     }
 
+    /// Adds a key of the entry called `name`, and returns its id, which equal keys share. `None` if the key is blank,
+    /// exceeds a limit, or is a pattern that can't be compiled.
     fn add_one(&mut self, name: &str, text: &str, form: KeyForm) -> Option<KeyId> {
         let key = match form {
             KeyForm::Plain(matching) if !matching.exact => text.trim().to_lowercase(),
@@ -278,12 +280,7 @@ impl KeysBuilder {
         let is_pattern = matches!(form, KeyForm::Pattern { .. });
         let is_named = matches!(form, KeyForm::Named(_));
         let bytes = key.len();
-        if bytes > LORE_KEY_BYTES_MAX
-            || self.bytes + bytes > LORE_KEYS_BYTES_MAX
-            || self.keys.len() == LORE_KEYS_MAX
-            || (is_pattern && self.pattern_count == LORE_PATTERNS_MAX)
-            || (is_named && self.named_count == LORE_NAMED_KEYS_MAX)
-        {
+        if !self.has_space_for(form, bytes) {
             self.dropped_keys += 1;
             return None;
         }
@@ -310,25 +307,24 @@ impl KeysBuilder {
         Some(id)
     }
 
+    /// True if one more key of this form and length stays within all limits.
+    fn has_space_for(&self, form: KeyForm, bytes: usize) -> bool {
+        let is_form_full = match form {
+            KeyForm::Pattern { .. } => self.pattern_count == LORE_PATTERNS_MAX,
+            KeyForm::Named(_) => self.named_count == LORE_NAMED_KEYS_MAX,
+            KeyForm::Plain(_) => false,
+        };
+        bytes <= LORE_KEY_BYTES_MAX
+            && self.bytes + bytes <= LORE_KEYS_BYTES_MAX
+            && self.keys.len() != LORE_KEYS_MAX
+            && !is_form_full
+    }
+
     /// Compiles the keys for searching.
     pub(super) fn build(mut self, warnings: &mut Vec<String>) -> LoreKeys {
-        if self.unusable.len() > REPORTS_MAX {
-            let more = self.unusable.len() - REPORTS_MAX;
-            self.unusable.truncate(REPORTS_MAX);
-            self.unusable.push(format!(
-                "{more} more patterns of the lorebook can't be used"
-            ));
-        }
-        warnings.append(&mut self.unusable);
+        self.warn_of_unused_keys(warnings);
 
-        if !self.dropped.is_empty() {
-            let count = self.dropped_keys;
-            warnings.push(format!(
-                "{count} keys of the lorebook are not used: it has too many, or they are too long; {} without them",
-                named_entries(&self.dropped)
-            ));
-        }
-
+        // Plain keys that are matched in the same way share one automaton.
         let mut plain: IndexMap<PlainMatch, (Vec<KeyId>, Vec<&String>)> = IndexMap::new();
         let mut named = Vec::new();
         for (id, (form, text)) in self.keys.iter().enumerate() {
@@ -363,6 +359,26 @@ impl KeysBuilder {
             patterns: self.compiled,
             named,
             count: self.keys.len(),
+        }
+    }
+
+    /// Adds warnings about the patterns that can't be compiled, and about the keys that exceeded a limit.
+    fn warn_of_unused_keys(&mut self, warnings: &mut Vec<String>) {
+        if self.unusable.len() > REPORTS_MAX {
+            let more = self.unusable.len() - REPORTS_MAX;
+            self.unusable.truncate(REPORTS_MAX);
+            self.unusable.push(format!(
+                "{more} more patterns of the lorebook can't be used"
+            ));
+        }
+        warnings.append(&mut self.unusable);
+
+        if !self.dropped.is_empty() {
+            let count = self.dropped_keys;
+            warnings.push(format!(
+                "{count} keys of the lorebook are not used: it has too many, or they are too long; {} without them",
+                named_entries(&self.dropped)
+            ));
         }
     }
 }

@@ -50,12 +50,14 @@ pub(super) struct LoreSearch<'a, 'b> {
 }
 
 impl<'a, 'b> LoreSearch<'a, 'b> {
+    /// Returns the entries that are active in the next prompt. The recent lines are replayed first, to find where each
+    /// key was last mentioned and which timed effects are running.
     pub(super) fn run(book: &'b Book, talk: &'a LoreContext<'a>) -> Vec<Activation<'b>> {
         let is_timed = book
             .entries
             .iter()
             .any(|entry| entry.enabled && entry.timed_lines() > 0);
-        let replayed = if is_timed { REPLAYED_LINES_MAX } else { 0 };
+        let replayed_line_count = if is_timed { REPLAYED_LINES_MAX } else { 0 };
         let depth = book
             .entries
             .iter()
@@ -63,10 +65,13 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
             .max()
             .unwrap_or(0);
         let finder = KeyFinder::new(book, talk);
-        let keys_by_line = finder.in_lines(talk, depth.saturating_add(replayed));
+        let keys_by_line = finder.in_lines(talk, depth.saturating_add(replayed_line_count));
 
         let total_lines = talk.total_line_count.max(talk.lines.len() as u32);
-        let first_replayed = replay_start(total_lines, replayed.min(keys_by_line.len() as u32));
+        let first_replayed = replay_start(
+            total_lines,
+            replayed_line_count.min(keys_by_line.len() as u32),
+        );
         let mut search = Self {
             book,
             talk,
@@ -109,6 +114,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
         let mut active = Vec::new();
         let mut groups = BTreeSet::new();
 
+        // The first round is triggered by the talk, and each later one also by the entries that were activated before.
         for round in 0..rounds_max {
             let mut newly_active: Vec<_> = waiting
                 .extract_if(.., |entry| self.is_triggered(entry, round > 0))

@@ -23,6 +23,7 @@ pub(super) struct UnusedSettings {
 }
 
 impl UnusedSettings {
+    /// Records what has no effect in an entry. Disabled and empty entries are ignored.
     pub(super) fn look_at(&mut self, entry: &LoreEntry, settings: &EntrySettings<'_>) {
         if !entry.enabled || entry.content.trim().is_empty() {
             return;
@@ -54,6 +55,7 @@ impl UnusedSettings {
         }
     }
 
+    /// Adds a warning for each kind of entry that is never activated, and for each unsupported setting.
     pub(super) fn report(self, book: &Book, warnings: &mut Vec<String>) {
         if !self.keyless.is_empty() {
             warnings.push(format!(

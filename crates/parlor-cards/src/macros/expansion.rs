@@ -138,12 +138,13 @@ impl<'a> MacroExpansion<'a> {
         Some(end)
     }
 
+    /// Appends the value of one macro to the output.
     fn write_macro(&mut self, meaning: Macro, tag: &MacroTag) {
         let values = self.values;
         let shared = values.shared.as_deref();
 
         // These only pass on what is written inside them, or count what they read themselves.
-        let is_free = matches!(
+        let is_exempt_from_limit = matches!(
             meaning,
             Macro::Trimmed(_)
                 | Macro::Random(_)
@@ -209,7 +210,11 @@ impl<'a> MacroExpansion<'a> {
             Macro::Variable(variable) => &self.use_variable(&variable),
             Macro::Nothing | Macro::Unsupported => "",
         };
-        self.push(if is_free { text } else { self.allowed(text) });
+        self.push(if is_exempt_from_limit {
+            text
+        } else {
+            self.allowed(text)
+        });
     }
 
     /// Formats the time of the line, in the zone `offset` or else the person's. Returns `unknown` if there is no time.

@@ -45,6 +45,7 @@ impl IgnoredMacros {
         .collect()
     }
 
+    /// Records the unknown and unsupported macros of a text, and whether it uses variables. Comments are skipped.
     fn look_at(&mut self, source: &MacroText<'_>) {
         // The offsets of `{{else}}` and of closing tags that belong to a block.
         let mut block_tags = BTreeSet::new();

@@ -144,6 +144,7 @@ impl<'a> MacroText<'a> {
             .map(|index| self.brace_pairs[index].1)
     }
 
+    /// Parses the tag whose `{{` is at `start` and whose `}}` is at `close`.
     fn tag(&self, start: usize, close: usize) -> MacroTag {
         let inner = self.trim(&(start + 2..close));
         let text = self.get(&inner);
@@ -187,37 +188,55 @@ impl<'a> MacroText<'a> {
         }
     }
 
+    /// Pairs each opening tag with its closing tag, and an `{{if}}` also with its `{{else}}`. Returns the blocks by the
+    /// offset of their opening tag. A tag that is never closed has no block.
     fn find_blocks(&self) -> BTreeMap<usize, MacroBlock> {
         let mut blocks = BTreeMap::new();
-        let mut open: BTreeMap<String, Vec<OpenBlock>> = BTreeMap::new();
+        // For each macro's name, the blocks that are still open, innermost last.
+        let mut open_blocks: BTreeMap<String, Vec<OpenBlock>> = BTreeMap::new();
 
         for tag in self.tags() {
             if self.may_open(&tag) {
-                open.entry(tag.name).or_default().push(OpenBlock {
+                open_blocks.entry(tag.name).or_default().push(OpenBlock {
                     opening: tag.span,
                     divider: None,
                 });
                 continue;
             }
+            // Neither `{{else}}` nor a closing tag has an argument.
             if tag.argument.is_some() {
                 continue;
             }
 
-            if tag.name == "else"
-                && let Some(block) = open.get_mut("if").and_then(|all| all.last_mut())
-                && block.is_before(tag.span.start)
-            {
-                block.divider.get_or_insert(tag.span);
+            if tag.name == "else" {
+                if let Some(stack) = open_blocks.get_mut("if") {
+                    divide_innermost(stack, tag.span);
+                }
             } else if let Some(name) = tag.name.strip_prefix('/')
-                && let Some(block) = open
-                    .get_mut(name)
-                    .and_then(|all| all.pop_if(|block| block.is_before(tag.span.start)))
+                && let Some(stack) = open_blocks.get_mut(name)
             {
-                blocks.insert(block.opening.start, block.closed_by(tag.span));
+                blocks.extend(close_innermost(stack, tag.span));
             }
         }
         blocks
     }
+}
+
+/// Makes the `{{else}}` at `divider` that of the innermost open block, unless that has one already. An `{{else}}` that is
+/// nested in the block's own tag, as in `{{if {{else}}}}`, is ignored.
+fn divide_innermost(stack: &mut [OpenBlock], divider: MacroSpan) {
+    if let Some(block) = stack.last_mut()
+        && block.is_before(divider.start)
+    {
+        block.divider.get_or_insert(divider);
+    }
+}
+
+/// Takes the innermost block off `stack`, ends it at `closing`, and returns it with the offset of its opening tag. `None`
+/// if no block is open, or if `closing` is nested in the block's own tag, as in `{{if {{/if}}}}`.
+fn close_innermost(stack: &mut Vec<OpenBlock>, closing: MacroSpan) -> Option<(usize, MacroBlock)> {
+    let block = stack.pop_if(|block| block.is_before(closing.start))?;
+    Some((block.opening.start, block.closed_by(closing)))
 }
 
 impl OpenBlock {
