@@ -110,6 +110,7 @@ impl Characters {
         Ok(None)
     }
 
+    /// True if the character `other` of the world `home` has the same texts and picture as `card`.
     async fn is_twin(
         &self,
         home: &Slug,

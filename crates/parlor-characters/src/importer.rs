@@ -161,24 +161,16 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         Err(CardImportError::Busy)
     }
 
-    /// Returns `None` if the catalogue changed in the meantime.
+    /// Makes one attempt to store the card, as a new character or in place of the one that `options` selects. Returns
+    /// `None` if the catalogue changed in the meantime, so that the caller should try again.
     async fn try_import(
         &mut self,
         card: &Card,
         options: &ImportOptions,
         now: DateTime<Utc>,
     ) -> Result<Option<ImportedCharacter>, CardImportError> {
-        let parlor_fields = card.parlor_extension();
-        let is_ownerless = parlor_fields.owner.is_none();
-        let is_plain_addition = options.slug == SlugChoice::FromName
-            && options.requester != Requester::Operator
-            && is_owner_scoped(self.world, parlor_fields.owner, parlor_fields.visibility);
-        // The cached names are only valid for an ownerless card.
-        let mut taken = match (self.taken.take(), parlor_fields.owner) {
-            (Some(taken), None) => taken,
-            (_, Some(owner)) if is_plain_addition => self.own_addresses(owner, card).await?,
-            _ => self.taken_names(card, None).await?,
-        };
+        let is_ownerless = card.parlor_extension().owner.is_none();
+        let mut taken = self.names_to_avoid(card, options).await?;
 
         let mut policy = ReplacePolicy::Nobody;
         let replaced_slug = self.slug_to_replace(&taken, card, options);
@@ -188,6 +180,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
                 Ok(Some(kept)) => kept,
                 Ok(None) => return Ok(None),
                 Err(refusal) => {
+                    // Nothing was stored, so the names stay valid for the next card.
                     self.taken = is_ownerless.then_some(taken);
                     return Err(refusal);
                 }
@@ -198,6 +191,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             taken = self.taken_names(card, replaced_slug.as_ref()).await?;
         }
 
+        // Choose a free name and address, and store the card under them.
         let id = Slug::from(options.id);
         // A new character gets a random slug in a chat world. Elsewhere its address is its slug.
         let slug = replaced_slug.or_else(|| self.world.has_chat().then_some(id));
@@ -225,6 +219,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             }
         };
 
+        // Cache the names, including the new one, for the next ownerless card.
         if is_ownerless {
             taken.add(self.world, &character);
             self.taken = Some(taken);
@@ -237,6 +232,24 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             was_owned: false,
             dropped_versions,
         }))
+    }
+
+    /// The names that the card's character must not get. This empties the cache of names in `self.taken`.
+    async fn names_to_avoid(
+        &mut self,
+        card: &Card,
+        options: &ImportOptions,
+    ) -> Result<TakenNames, PortError> {
+        let parlor_fields = card.parlor_extension();
+        let is_plain_addition = options.slug == SlugChoice::FromName
+            && options.requester != Requester::Operator
+            && is_owner_scoped(self.world, parlor_fields.owner, parlor_fields.visibility);
+        match (self.taken.take(), parlor_fields.owner) {
+            // The cached names are only valid for an ownerless card.
+            (Some(cached), None) => Ok(cached),
+            (_, Some(owner)) if is_plain_addition => self.own_addresses(owner, card).await,
+            _ => self.taken_names(card, None).await,
+        }
     }
 
     /// The names that this card's character must not clash with, ignoring the catalogue character `without`.
@@ -254,12 +267,12 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             self.world.taken_names()
         };
 
-        let is_bound = |listed: &CatalogueListing| {
+        let can_clash = |listed: &CatalogueListing| {
             !self.world.has_chat()
                 || listed.blocks_address_for(parlor_fields.owner, is_owner_scoped)
         };
         for listed in self.catalogue.catalogue(&self.world.name).await? {
-            if Some(&listed.slug) == without || !is_bound(&listed) {
+            if Some(&listed.slug) == without || !can_clash(&listed) {
                 continue;
             }
             if self.world.has_chat() && (is_owner_scoped || listed.is_owner_scoped) {

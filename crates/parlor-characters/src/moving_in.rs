@@ -59,6 +59,8 @@ impl Characters {
             })
     }
 
+    /// Adds a card with `book` as its only lorebook. If the owner has that card already, it gets the book only if the
+    /// card has none of its own.
     async fn add_with_lorebook(
         &self,
         owner: CardOwner,

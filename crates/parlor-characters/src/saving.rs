@@ -63,6 +63,7 @@ impl Characters {
         self.add(owner, world, &card).await
     }
 
+    /// Stores a card as a new character of `world`, and adds that character to its cast.
     pub(crate) async fn add(
         &self,
         owner: CardOwner,
@@ -138,7 +139,8 @@ impl Characters {
         Err(CharacterError::Busy(why.to_owned()))
     }
 
-    /// Returns the character, and how many earlier versions were deleted; `None` if it has changed in the meantime.
+    /// Makes one attempt to apply an edit to the stored card. Returns the character, and how many earlier versions were
+    /// deleted; `None` if the card has changed in the meantime, so that the caller should try again.
     async fn try_change(
         &self,
         owner: CardOwner,
@@ -158,16 +160,11 @@ impl Characters {
             return Err(CharacterError::ChangedMeanwhile);
         }
 
+        // The edit applies to the earlier version that it restores, or else to the stored card.
         let base = match edit.restore {
             Some(version) => {
-                // It gets the present visibility, so that bringing a version back never publishes a character.
-                let earlier = self.earlier_card(world, slug, version).await?;
-                let card = parse_stored_card(&earlier.card)?
-                    .owned_by(owner.account, before.parlor_extension().visibility);
-                EarlierCard {
-                    card: card.to_v3_json(),
-                    ..earlier
-                }
+                self.card_to_restore(owner, world, slug, version, &before)
+                    .await?
             }
             None => EarlierCard {
                 card: record.card,
@@ -201,6 +198,7 @@ impl Characters {
             ..entry_of(world, slug.clone(), address, &card).map_err(CharacterError::TooLarge)?
         };
 
+        // The store accepts the entry only if the card still has the version that was read above.
         let policy = ReplacePolicy::Version(record.version);
         let put = self
             .store
@@ -214,6 +212,25 @@ impl Characters {
             PutResult::Full(why) => Err(CharacterError::Full(why)),
             PutResult::StaleOrNoAccount | PutResult::SlugTaken => Ok(None),
         }
+    }
+
+    /// An earlier version of a character's card, with the visibility of the `present` one, so that bringing a version
+    /// back never publishes a character.
+    async fn card_to_restore(
+        &self,
+        owner: CardOwner,
+        world: &World,
+        slug: &Slug,
+        version: u64,
+        present: &Card,
+    ) -> Result<EarlierCard, CharacterError> {
+        let earlier = self.earlier_card(world, slug, version).await?;
+        let card = parse_stored_card(&earlier.card)?
+            .owned_by(owner.account, present.parlor_extension().visibility);
+        Ok(EarlierCard {
+            card: card.to_v3_json(),
+            ..earlier
+        })
     }
 
     /// Lets a stored character join the cast. If the cast is behind the store, it is returned as it was stored.
