@@ -110,6 +110,7 @@ impl Auth {
             .min_by_key(|account| account.created_at))
     }
 
+    /// Creates the account of the person whom `source` knows as `subject`, or returns it if it exists by now.
     async fn create_foreign(
         &self,
         source: &str,
@@ -194,6 +195,8 @@ impl Auth {
         })
     }
 
+    /// Stores the sign-in of an issuer's token, or extends it if it is stored already. Returns the person's account,
+    /// which is created if need be.
     async fn sign_in_foreign(&self, claims: &IssuedClaims) -> Result<Account, AccountError> {
         // A token for an account that was just deleted must not recreate it.
         self.ended.refresh_now().await;

@@ -161,21 +161,7 @@ impl Issuer {
         }
 
         options.check_audience(&claims)?;
-        let ends_at =
-            time(&claims["exp"]).ok_or_else(|| refused("has no 'exp': it must expire"))?;
-        if ends_at <= now {
-            return Err(crate::error::expired_token());
-        }
-        if time(&claims["nbf"]).is_some_and(|begins_at| begins_at > now + CLOCK_SKEW_MAX) {
-            let why = "is not valid yet: compare the clocks of issuer and server";
-            return Err(refused(why));
-        }
-        // Clerk issues such tokens while a person still has a step to complete, such as choosing an organization.
-        if claims["sts"] == "pending" {
-            return Err(refused(
-                "belongs to an unfinished sign-in: complete it at the issuer",
-            ));
-        }
+        let ends_at = check_validity(&claims, now)?;
 
         let subject = claims["sub"]
             .as_str()
@@ -265,6 +251,25 @@ impl Issuer {
         }
         serde_json::from_slice(&body).map_err(|error| format!("{url} is not JSON: {error}"))
     }
+}
+
+/// Checks that a token with these claims is valid at `now`, and returns when it expires.
+fn check_validity(claims: &Value, now: DateTime<Utc>) -> Result<DateTime<Utc>, AccountError> {
+    let ends_at = time(&claims["exp"]).ok_or_else(|| refused("has no 'exp': it must expire"))?;
+    if ends_at <= now {
+        return Err(crate::error::expired_token());
+    }
+    if time(&claims["nbf"]).is_some_and(|begins_at| begins_at > now + CLOCK_SKEW_MAX) {
+        let why = "is not valid yet: compare the clocks of issuer and server";
+        return Err(refused(why));
+    }
+    // Clerk issues such tokens while a person still has a step to complete, such as choosing an organization.
+    if claims["sts"] == "pending" {
+        return Err(refused(
+            "belongs to an unfinished sign-in: complete it at the issuer",
+        ));
+    }
+    Ok(ends_at)
 }
 
 fn derive_id(text: &str) -> Uuid {

@@ -123,7 +123,7 @@ impl Accounts {
         Ok((account, tokens))
     }
 
-    /// Creates an ordinary user account.
+    /// Creates an ordinary user account. If the request has a guest's cookie, that guest becomes the account.
     pub async fn register(&self, request: SignUpRequest) -> Result<Account, AccountError> {
         let guest = self.guest_with(request.cookie.as_ref()).await?;
         let name = if request.name.is_empty() {
@@ -139,28 +139,13 @@ impl Accounts {
         let invitation = &request.invitation;
         self.sign_up.check(invitation)?;
 
-        let username = Username::new(request.username)
-            .map_err(|error| AccountError::InvalidUsername(error.to_string()))?;
-        if username.is_guest() {
-            let detail = "usernames of this form are for guests: choose another one";
-            return Err(AccountError::InvalidUsername(detail.to_owned()));
-        }
+        let username = checked_username(request.username)?;
         let name = name.trim().to_owned();
         if !is_person_name(&name) {
             return Err(AccountError::InvalidName);
         }
-
-        if let Some(why) = objection(&password, username.as_str()) {
-            let may_be_weak =
-                request.is_here && has_usual_length(&password) && self.is_all_private().await?;
-            if !may_be_weak {
-                return Err(AccountError::WeakPassword(why));
-            }
-            tracing::warn!(
-                why,
-                "somebody signed up with a password that is refused as soon as other machines can reach this server"
-            );
-        }
+        self.check_sign_up_password(&password, &username, request.is_here)
+            .await?;
 
         let now = self.auth.clock.now();
         // A caller on the server's own machine is its operator, and is not throttled.
@@ -190,6 +175,28 @@ impl Accounts {
             CreateResult::Created => Ok(account),
             CreateResult::Taken => Err(AccountError::UsernameTaken),
         }
+    }
+
+    /// Refuses a weak password. One of the usual length is tolerated if the request `is_here`, on the server's own
+    /// machine, and no other machine can reach these accounts.
+    async fn check_sign_up_password(
+        &self,
+        password: &str,
+        username: &Username,
+        is_here: bool,
+    ) -> Result<(), AccountError> {
+        let Some(why) = objection(password, username.as_str()) else {
+            return Ok(());
+        };
+        let may_be_weak = is_here && has_usual_length(password) && self.is_all_private().await?;
+        if !may_be_weak {
+            return Err(AccountError::WeakPassword(why));
+        }
+        tracing::warn!(
+            why,
+            "somebody signed up with a password that is refused as soon as other machines can reach this server"
+        );
+        Ok(())
     }
 
     /// True if other machines can reach neither this process nor any other that signs people in to the same accounts.
@@ -453,6 +460,17 @@ impl Accounts {
         }
         Ok(())
     }
+}
+
+/// Parses the username that somebody signs up with, which must not look like a guest's.
+fn checked_username(text: String) -> Result<Username, AccountError> {
+    let username =
+        Username::new(text).map_err(|error| AccountError::InvalidUsername(error.to_string()))?;
+    if username.is_guest() {
+        let detail = "usernames of this form are for guests: choose another one";
+        return Err(AccountError::InvalidUsername(detail.to_owned()));
+    }
+    Ok(username)
 }
 
 fn too_many(why: &'static str, wait: TimeDelta) -> AccountError {
