@@ -137,28 +137,7 @@ impl<'a> EchoSearch<'a> {
         };
 
         let introduced = self.introduced_words(&sources);
-        let uncommon = introduced
-            .iter()
-            .filter(|word| word.rarity > WordRarity::Everyday);
-        let are_few = uncommon.count() <= FEW_WORDS;
-        let mut by_root: HashMap<u64, Vec<_>> = HashMap::default();
-        for word in &introduced {
-            by_root.entry(word.term.root).or_default().push(word);
-        }
-
-        let mut term_cache = TermCache::default();
-        let mut repeated_in = |answer: &IndexedLine| -> Vec<Term> {
-            let words = folded_words(&answer.line.text);
-            let mut terms = term_cache.terms(&words);
-            terms.dedup();
-            terms
-                .iter()
-                .filter_map(|term| by_root.get(&term.root))
-                .flatten()
-                .filter(|word| word.is_echoed(&words, &terms, answer, are_few))
-                .map(|word| word.term)
-                .collect()
-        };
+        let mut repeated_in = repetition_finder(&introduced);
 
         let talks_with_source = self.talks_with(&sources);
         // A talk's replies are deleted with it, and its branches keep theirs.
@@ -348,5 +327,31 @@ impl<'a> EchoSearch<'a> {
                 .filter_map(|posting| index.line(posting.slot))
                 .map(|indexed| (index.talks[indexed.talk].id, indexed))
         })
+    }
+}
+
+/// Returns a function that lists which of the `introduced` words an answer repeats by more than chance.
+fn repetition_finder(introduced: &[IntroducedWord<'_>]) -> impl FnMut(&IndexedLine) -> Vec<Term> {
+    let uncommon = introduced
+        .iter()
+        .filter(|word| word.rarity > WordRarity::Everyday);
+    let are_few = uncommon.count() <= FEW_WORDS;
+    let mut by_root: HashMap<u64, Vec<_>> = HashMap::default();
+    for word in introduced {
+        by_root.entry(word.term.root).or_default().push(word);
+    }
+
+    let mut term_cache = TermCache::default();
+    move |answer: &IndexedLine| {
+        let words = folded_words(&answer.line.text);
+        let mut terms = term_cache.terms(&words);
+        terms.dedup();
+        terms
+            .iter()
+            .filter_map(|term| by_root.get(&term.root))
+            .flatten()
+            .filter(|word| word.is_echoed(&words, &terms, answer, are_few))
+            .map(|word| word.term)
+            .collect()
     }
 }

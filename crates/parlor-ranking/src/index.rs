@@ -228,6 +228,8 @@ impl LineIndex {
         }
     }
 
+    /// Appends a line to the talk with this number. A line that may not be recalled gets a slot too, but its words are
+    /// not indexed.
     fn push(
         &mut self,
         phrases: &CrisisHelp,
@@ -237,16 +239,7 @@ impl LineIndex {
     ) {
         let slot = self.lines.len() as Slot;
         let position = self.talks[talk].slots.len() as u32;
-        // The line continues the previous line's sitting, or begins a new one.
-        let sitting = self.talks[talk]
-            .slots
-            .last()
-            .and_then(|last| self.line(*last))
-            .filter(|last| {
-                line.at - last.line.at < SITTING_PAUSE
-                    && position - last.sitting < SITTING_LINES_MAX
-            })
-            .map_or(position, |last| last.sitting);
+        let sitting = self.sitting_of_next(talk, position, &line);
 
         let is_painful = tells_of_crisis(phrases, &line);
         self.withhold_earlier_parts(talk, &line);
@@ -274,12 +267,7 @@ impl LineIndex {
         if is_recallable {
             self.by_time.push((line.at, slot));
         }
-        if traits.has_change && !traits.is_request {
-            self.changes.push(slot);
-            for subject in traits.subjects() {
-                self.changes_of[subject].push(slot);
-            }
-        }
+        self.list_if_change(slot, traits);
 
         let length = u16::try_from(terms.len()).unwrap_or(u16::MAX);
         self.length += usize::from(length);
@@ -302,6 +290,34 @@ impl LineIndex {
             text_digest: OnceLock::new(),
             terms: OnceLock::new(),
         })));
+    }
+
+    /// The sitting of a line that is appended to a talk at `position`: that of the previous line, or a new one after a
+    /// long pause or many lines. A sitting is identified by the position of its first line.
+    fn sitting_of_next(&self, talk: usize, position: u32, line: &TalkLine) -> u32 {
+        let previous = self.talks[talk]
+            .slots
+            .last()
+            .and_then(|slot| self.line(*slot));
+        match previous {
+            Some(previous)
+                if line.at - previous.line.at < SITTING_PAUSE
+                    && position - previous.sitting < SITTING_LINES_MAX =>
+            {
+                previous.sitting
+            }
+            _ => position,
+        }
+    }
+
+    /// Lists a line that states a change among all changes, and under each of its subjects.
+    fn list_if_change(&mut self, slot: Slot, traits: LineTraits) {
+        if traits.has_change && !traits.is_request {
+            self.changes.push(slot);
+            for subject in traits.subjects() {
+                self.changes_of[subject].push(slot);
+            }
+        }
     }
 
     /// If `last` completes a sentence about a crisis that spans several lines, excludes the

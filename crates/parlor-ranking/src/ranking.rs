@@ -106,8 +106,7 @@ impl<'a> Past<'a> {
                     };
                     let relative_length =
                         f32::from(index.lengths[posting.slot as usize]) / average_length;
-                    let damping = 1.0 - LENGTH_WEIGHT
-                        + LENGTH_WEIGHT * relative_length.min(RELATIVE_LENGTH_MAX);
+                    let damping = length_damping(relative_length);
                     let count = f32::from(posting.count);
                     scores[posting.slot as usize] +=
                         rarity * count / (count + SATURATION * damping);
@@ -163,30 +162,13 @@ impl<'a> Past<'a> {
 
     /// Returns the matches and their neighbours, best first. The later line wins a tie.
     fn in_context(&self, matches: &[(f32, FoundLine<'a>)]) -> Vec<FoundLine<'a>> {
-        let mut scores: HashMap<(usize, Slot), f32> = HashMap::default();
+        let scores = scores_with_neighbours(matches);
         let mut best_by_sitting = HashMap::default();
         for (score, found) in matches {
             // The matches are best first, so a sitting keeps its best score.
             best_by_sitting
                 .entry((found.talk.id, found.indexed.sitting))
                 .or_insert(*score);
-            let own_weight = if found.indexed.traits.is_request {
-                REQUEST
-            } else {
-                1.0
-            };
-            *scores.entry((found.source, found.slot)).or_default() += own_weight * score;
-
-            let position = found.indexed.position as usize;
-            for (distance, share) in (1..).zip(NEIGHBOURS) {
-                let neighbours = [position.checked_sub(distance), Some(position + distance)];
-                for slot in neighbours
-                    .into_iter()
-                    .filter_map(|neighbour| found.talk.slots.get(neighbour?))
-                {
-                    *scores.entry((found.source, *slot)).or_default() += share * score;
-                }
-            }
         }
 
         let weighed = scores.into_iter().filter_map(|((source, slot), score)| {
@@ -254,6 +236,37 @@ impl<'a> Past<'a> {
             excerpt(text, &numbers)
         }
     }
+}
+
+/// BM25's length normalisation, for a line that is `relative_length` times as long as the average.
+fn length_damping(relative_length: f32) -> f32 {
+    1.0 - LENGTH_WEIGHT + LENGTH_WEIGHT * relative_length.min(RELATIVE_LENGTH_MAX)
+}
+
+/// Scores the matches and the lines around them, which get a share of a match's score that depends on their distance.
+/// The keys are the number of an index and a slot in it.
+fn scores_with_neighbours(matches: &[(f32, FoundLine<'_>)]) -> HashMap<(usize, Slot), f32> {
+    let mut scores: HashMap<(usize, Slot), f32> = HashMap::default();
+    for (score, found) in matches {
+        let own_weight = if found.indexed.traits.is_request {
+            REQUEST
+        } else {
+            1.0
+        };
+        *scores.entry((found.source, found.slot)).or_default() += own_weight * score;
+
+        let position = found.indexed.position as usize;
+        for (distance, share) in (1..).zip(NEIGHBOURS) {
+            let neighbours = [position.checked_sub(distance), Some(position + distance)];
+            for slot in neighbours
+                .into_iter()
+                .filter_map(|neighbour| found.talk.slots.get(neighbour?))
+            {
+                *scores.entry((found.source, *slot)).or_default() += share * score;
+            }
+        }
+    }
+    scores
 }
 
 /// The slots of one index that have a positive score, given the scores of all its slots in order.

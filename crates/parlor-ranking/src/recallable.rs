@@ -49,27 +49,37 @@ impl TalkSoFar {
     /// Records the next line. Returns false for a line that is protected because of a crisis, and for an answer to a
     /// line that is unknown or deleted.
     pub(crate) fn note(&mut self, line: &TalkLine, is_painful: bool) -> bool {
-        let person = person_of(line);
         let is_marked = is_painful || line.crisis_care().is_some();
         if line.is_narration() {
             self.reaction = (!is_marked && !line.changes.deleted).then(|| line.reaction_id());
         }
         if line.role == SpeakerRole::Ai {
-            // An answer without a mark of care shows that the doubtful line was harmless.
-            let answered_doubt = self
-                .doubted
-                .take_if(|(doubted, _)| Some(*doubted) == person);
-            if line.care.is_none()
-                && let Some((_, protected_for)) = answered_doubt
-            {
-                self.protected_for = protected_for;
-            }
-            let is_plain_answer = person.is_none()
-                || self.reaction == Some(line.id)
-                || self.answered_by(line).is_some();
-            return !is_marked && !self.is_protected && is_plain_answer;
+            self.note_answer(line, is_marked)
+        } else {
+            self.note_persons_line(line, is_painful, is_marked)
         }
+    }
 
+    /// [`Self::note`] for a line that is not a person's. `is_marked` says that it is painful or has a mark of care.
+    fn note_answer(&mut self, line: &TalkLine, is_marked: bool) -> bool {
+        let person = person_of(line);
+        // An answer without a mark of care shows that the doubtful line was harmless.
+        let answered_doubt = self
+            .doubted
+            .take_if(|(doubted, _)| Some(*doubted) == person);
+        if line.care.is_none()
+            && let Some((_, protected_for)) = answered_doubt
+        {
+            self.protected_for = protected_for;
+        }
+        let is_plain_answer =
+            person.is_none() || self.reaction == Some(line.id) || self.answered_by(line).is_some();
+        !is_marked && !self.is_protected && is_plain_answer
+    }
+
+    /// [`Self::note`] for a person's line, which starts, continues or ends the protection after a crisis.
+    fn note_persons_line(&mut self, line: &TalkLine, is_painful: bool, is_marked: bool) -> bool {
+        let person = person_of(line);
         self.doubted = match person {
             Some(person) if line.awaits_verdict() => {
                 Some((person, self.protected_for.saturating_sub(1)))
