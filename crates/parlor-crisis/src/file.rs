@@ -152,6 +152,13 @@ impl LanguageFile {
 
     /// Everything that is wrong with it, one sentence each. Only a file without problems may be used.
     pub(super) fn problems(&self) -> Vec<String> {
+        let mut problems = self.problems_of_phrases();
+        problems.extend(self.missing_texts());
+        problems
+    }
+
+    /// The mistakes in `[words]` and in every list of phrases.
+    fn problems_of_phrases(&self) -> Vec<String> {
         let words = NamedWords::new(&self.words);
         let mut problems = words.problems();
         for (key, texts) in [
@@ -178,7 +185,12 @@ impl LanguageFile {
         ] {
             problems.extend(PhraseList::new(&words, each_of(texts)).problems(key));
         }
+        problems
+    }
 
+    /// One sentence for each required key that is missing, and for each kind of text that is blank.
+    fn missing_texts(&self) -> Vec<String> {
+        let mut problems = Vec::new();
         for (key, is_missing) in [
             ("language", is_blank(&self.language)),
             ("help", self.help.as_deref().is_none_or(is_blank)),

@@ -50,6 +50,7 @@ pub(super) struct PhraseIndex {
 }
 
 impl PhraseIndex {
+    /// Indexes the phrases of each language. A phrase is filed under the most selective list that it needs.
     pub(super) fn new<'a>(languages: impl IntoIterator<Item = &'a PhraseList>) -> Self {
         let mut phrase_index = Self::default();
         let mut list_numbers = BTreeMap::new();
@@ -101,6 +102,23 @@ impl PhraseIndex {
         let keys = TextKeys::of(text);
         let passages_by_list = self.passages_by_list(&keys);
 
+        let found = self.phrases_with_needs_met(&passages_by_list);
+
+        let mut candidates: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (position, passages) in found {
+            let phrase = &self.phrases[position];
+            let of_language = candidates.entry(phrase.language).or_default();
+            of_language.push(PhraseCandidate {
+                index: phrase.index,
+                passages: keys.ranges(passages),
+            });
+        }
+        candidates
+    }
+
+    /// The phrases whose needs are all met within one passage, as their position in `self.phrases` with those passages,
+    /// in order of position. `passages_by_list` has a bit set for each passage that contains a key of the list.
+    fn phrases_with_needs_met(&self, passages_by_list: &[Passages]) -> Vec<(usize, Passages)> {
         let mut found = Vec::new();
         for list in (0..passages_by_list.len()).filter(|list| passages_by_list[*list] != 0) {
             for entry in &self.phrases_by_list[list] {
@@ -112,7 +130,6 @@ impl PhraseIndex {
                     continue;
                 }
 
-                // The phrase can only match in passages that meet all of its needs.
                 let position = entry.place as usize;
                 let passages = self.phrases[position]
                     .needs
@@ -126,17 +143,7 @@ impl PhraseIndex {
             }
         }
         found.sort_unstable();
-
-        let mut candidates: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for (position, passages) in found {
-            let phrase = &self.phrases[position];
-            let of_language = candidates.entry(phrase.language).or_default();
-            of_language.push(PhraseCandidate {
-                index: phrase.index,
-                passages: keys.ranges(passages),
-            });
-        }
-        candidates
+        found
     }
 
     /// For each list, the passages that contain one of its keys.

@@ -138,6 +138,7 @@ impl CrisisLanguage {
                 .into_iter()
                 .chain([longest])
                 .max_by_key(ExactSizeIterator::len)?;
+            // An outright match outranks a doubtful one, whatever their dangers.
             gravest = gravest.max(Some((is_outright, danger)));
         }
 

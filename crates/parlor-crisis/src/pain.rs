@@ -148,7 +148,16 @@ pub(super) fn search<'a>(
         }
     }
 
-    let is_not_idiom = |range: &&Range<usize>| is_outside(range, &harmless);
+    pain_outside_idioms(&matches_by_language, &harmless)
+}
+
+/// Judges the matches that are not part of a `harmless` idiom. Pain that is told outranks a hint, and gets the language
+/// with the longest match, where the words that are typical of a language count too.
+fn pain_outside_idioms(
+    matches_by_language: &[PainMatches<'_>],
+    harmless: &[Range<usize>],
+) -> Option<FoundPain> {
+    let is_not_idiom = |range: &&Range<usize>| is_outside(range, harmless);
     // Reversed, so that the first language wins a tie: `zh` before `zh-Hant`.
     let scored = matches_by_language.iter().rev().filter_map(|matches| {
         let lengths = matches

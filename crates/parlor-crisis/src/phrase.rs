@@ -266,6 +266,8 @@ impl<'a> PhraseParser<'a> {
         Ok(found)
     }
 
+    /// Parses pieces up to the end of the phrase, or up to a `|` or closing bracket, which is left unread. `depth` is
+    /// the number of brackets that are open.
     fn sequence(&mut self, depth: usize) -> Result<Vec<PhrasePiece>, String> {
         let mut pieces = Vec::new();
         loop {

@@ -23,6 +23,7 @@ pub(super) struct TextKeys {
 }
 
 impl TextKeys {
+    /// Splits the text into passages, and records for every run of up to [`KEY_LETTERS`] letters in which it starts.
     pub(super) fn of(text: &Letters) -> Self {
         let passages = passages(text);
         let mut passages_by_key = HashMap::with_capacity((KEY_LETTERS * text.len()).min(8_192));
