@@ -108,7 +108,7 @@ impl Card {
         let dice = Dice::new(0, Uuid::nil());
         let nickname = self.nickname();
         MacroValues {
-            me: nickname.unwrap_or_else(|| self.name()),
+            character_name: nickname.unwrap_or_else(|| self.name()),
             other: "the other".to_owned(),
             persona: String::new(),
             group: String::new(),

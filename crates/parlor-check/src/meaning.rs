@@ -113,8 +113,8 @@ impl CheckContext<'_> {
         }
     }
 
-    /// Checks `[routing]`, the inboxes of the places and the trigger's aliases. `None` if the routing is unusable, or the
-    /// world has no valid `name`.
+    /// Checks `[routing]`, the inboxes of the places and the trigger's aliases. `None` if the routing is unusable, or
+    /// the world has no valid `name`.
     fn checked_routing(
         &self,
         file: &WorldFile,

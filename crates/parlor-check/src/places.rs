@@ -102,8 +102,8 @@ pub(super) fn check(
     places
 }
 
-/// Reports it, and returns true, if one of `places` already has the name of `table` or this slug. `at` gives the pointer
-/// to a key of `table`.
+/// Reports it, and returns true, if one of `places` already has the name of `table` or this slug. `at` gives the
+/// pointer to a key of `table`.
 fn report_clash(
     context: &CheckContext<'_>,
     places: &Places,

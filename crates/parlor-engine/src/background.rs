@@ -25,7 +25,11 @@ pub fn background_of(
         .iter()
         .filter_map(|name| world.character_named(name))
         .map(|other| {
-            let macros = other.macros(std::slice::from_ref(&scene.me.name), None, prompt.dice);
+            let macros = other.macros(
+                std::slice::from_ref(&scene.character.name),
+                None,
+                prompt.dice,
+            );
             PromptPersona {
                 name: other.name.clone(),
                 description: other.introduction(&macros),
@@ -56,7 +60,7 @@ pub fn background_of(
     let cue = RecallCue::new(subject.unwrap_or_default(), &prompt.present);
     let experiences = lines_elsewhere
         .into_iter()
-        .map(|line| experience_of(line, &scene.me.name))
+        .map(|line| experience_of(line, &scene.character.name))
         .collect();
 
     PromptBackground {

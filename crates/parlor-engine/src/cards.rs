@@ -8,15 +8,15 @@ use parlor_model::{ConversationKind, Dice};
 /// The greeting with which the scene's character opens a group's conversation, if its card has one for groups. The other
 /// greetings were written for the player.
 pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
-    let card = scene.me.card.as_ref()?;
+    let card = scene.character.card.as_ref()?;
     let conversation = &scene.conversation;
-    let to = conversation.others(&scene.me.name);
+    let to = conversation.others(&scene.character.name);
     let in_group = conversation.kind == ConversationKind::Group || to.len() > 1;
     if !in_group {
         return None;
     }
 
-    let mut macros = scene.me.macros(&to, Some(conversation.id.0), dice);
+    let mut macros = scene.character.macros(&to, Some(conversation.id.0), dice);
     macros.at = Some(scene.envelope.time.fixed_offset());
     card.group_greeting(&macros)
 }

@@ -106,7 +106,7 @@ impl Engine {
             }
             return Decision::Refuse(format!(
                 "'{missing_addressee}', to whom {} would speak, is not in the cast of '{}'",
-                scene.me.slug, self.world.name
+                scene.character.slug, self.world.name
             ));
         }
 
@@ -264,9 +264,9 @@ impl Engine {
     /// card, or else come from a dialect. `Err` holds the decision that ends the step instead.
     fn open_line(&self, scene: &Scene, text: Option<&str>) -> Result<PlannedLine, Decision> {
         let conversation = &scene.conversation;
-        if conversation.participants.first() != Some(&scene.me.name) {
+        if conversation.participants.first() != Some(&scene.character.name) {
             let id = conversation.id;
-            let speaker_slug = &scene.me.slug;
+            let speaker_slug = &scene.character.slug;
             let why = format!("conversation {id} is not {speaker_slug}'s to open");
             return Err(Decision::Refuse(why));
         }
@@ -275,7 +275,7 @@ impl Engine {
             return Err(Decision::Nothing);
         }
 
-        let to = conversation.others(&scene.me.name);
+        let to = conversation.others(&scene.character.name);
         let given_text = text
             .map(str::to_owned)
             .or_else(|| cards::greeting(scene, self.dice(scene)));
@@ -288,8 +288,11 @@ impl Engine {
 
     fn answer_line(&self, scene: &Scene) -> Result<PlannedLine, Decision> {
         let heard = heard_message(scene)?;
-        if heard.kind != MessageKind::Line || !heard.to.contains(&scene.me.name) {
-            let why = format!("message {} was not said to {}", heard.id, scene.me.slug);
+        if heard.kind != MessageKind::Line || !heard.to.contains(&scene.character.name) {
+            let why = format!(
+                "message {} was not said to {}",
+                heard.id, scene.character.slug
+            );
             return Err(Decision::Refuse(why));
         }
         let is_already_answered = scene.conversation.line_count() > heard.order;
@@ -297,7 +300,7 @@ impl Engine {
             return Err(Decision::Nothing);
         }
 
-        let to = scene.conversation.others(&scene.me.name);
+        let to = scene.conversation.others(&scene.character.name);
         let words = WordSource::Prompt(Box::new(self.prompt(scene, Purpose::Reply, to.clone())));
         Ok(PlannedLine::new(scene, "reply", to, words))
     }

@@ -70,7 +70,7 @@ impl PlannedLine {
             part,
             conversation: scene.conversation.clone(),
             opens: false,
-            from: scene.me.clone(),
+            from: scene.character.clone(),
             to,
             kind: MessageKind::Line,
             heard_from: Vec::new(),

@@ -13,26 +13,26 @@ use std::time::Duration;
 pub struct Scene {
     pub envelope: Arc<Envelope>,
     /// The character that received the event.
-    pub me: Arc<Character>,
+    pub character: Arc<Character>,
     pub conversation: Arc<Conversation>,
     /// The message that the event is about, as stored; `None` for an opening, or when the store has
     /// no such message.
     pub heard: Option<Arc<Message>>,
-    /// What `me` remembers of the conversation, oldest first, up to and including `heard`.
+    /// What `character` remembers of the conversation, oldest first, up to and including `heard`.
     pub memory: Vec<Arc<Message>>,
-    /// Older lines that `me` knows and that are relevant to what is being said, best first.
+    /// Older lines that `character` knows and that are relevant to what is being said, best first.
     pub recalled: Vec<Message>,
     /// Empty in a world without `[mechanics.grudges]`.
     pub quarrels: SceneQuarrels,
-    /// Those with whom `me` is already talking elsewhere (display names). It may be left empty unless the plan has a
-    /// [confidant](crate::Plan::confidant).
+    /// Those with whom `character` is already talking elsewhere (display names). It may be left empty unless the plan
+    /// has a [confidant](crate::Plan::confidant).
     pub partners: Vec<Name>,
     /// An override for the pause between lines. `None` uses the engine's.
     pub pace: Option<Duration>,
-    /// True if an external program speaks for `me`. It decides for itself when it has had enough.
+    /// True if an external program speaks for `character`. It decides for itself when it has had enough.
     pub speaks_itself: bool,
-    /// False if the dialect of `me` does not use its mood, its bonds, or how lines treat it. Prompts then leave these
-    /// out, which saves analyzing the lines.
+    /// False if the dialect of `character` does not use its mood, its bonds, or how lines treat it. Prompts then leave
+    /// these out, which saves analyzing the lines.
     pub shows_feelings: bool,
 }
 
@@ -59,25 +59,32 @@ impl Scene {
                 })
                 .collect(),
             at: Some(self.envelope.time),
-            ..Prompt::new(self.me.clone(), purpose, dice)
+            ..Prompt::new(self.character.clone(), purpose, dice)
         }
     }
 
-    /// The mood of `me`. In a session with people, the caller supplies it instead.
+    /// The mood of `character`. In a session with people, the caller supplies it instead.
     fn mood(&self) -> Option<f64> {
         if !self.shows_feelings || self.conversation.kind == ConversationKind::Session {
             return None;
         }
-        mood(&self.me.name, self.memory.iter().map(|message| &**message))
+        mood(
+            &self.character.name,
+            self.memory.iter().map(|message| &**message),
+        )
     }
 
-    /// The bond of `me` with any of `others` (display names), based on the remembered and recalled lines.
+    /// The bond of `character` with any of `others` (display names), based on the remembered and recalled lines.
     pub fn bond_with(&self, others: &[Name]) -> Option<f64> {
         if !self.shows_feelings {
             return None;
         }
         let remembered = self.memory.iter().map(|message| &**message);
-        bond(&self.me.name, others, remembered.chain(&self.recalled))
+        bond(
+            &self.character.name,
+            others,
+            remembered.chain(&self.recalled),
+        )
     }
 
     fn to_prompt_line(&self, message: &Message) -> PromptLine {

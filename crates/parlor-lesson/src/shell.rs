@@ -194,8 +194,8 @@ fn unowned(home: &Path) -> impl Iterator<Item = LessonAttempt> {
         .filter(|attempt| !attempt.is_owned())
 }
 
-/// The variables of a lesson's shell. Those in capitals configure Parlor and the shell, and the lessons' commands use the
-/// others.
+/// The variables of a lesson's shell. Those in capitals configure Parlor and the shell, and the lessons' commands use
+/// the others.
 fn variables(
     attempt: &LessonAttempt,
     ports: &ReservedPorts,

@@ -6,7 +6,7 @@ use super::decide::Decider;
 use super::model::{CallKind, CallRank, Model, ModelError, ModelFault, ModelHabits, ModelRequest};
 use super::models::{ModelRefusal, Models, ScriptedWorlds};
 use super::prompt::chat::{ChatLayout, marks_of};
-use super::prompt::story::StoryRequest;
+use super::prompt::recap::RecapRequest;
 use super::prompt::summary_frame::SummaryReader;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
 pub use super::trial::try_out;
@@ -174,8 +174,8 @@ impl LlmDialect {
         }
     }
 
-    /// Asks the speaker's model for a line, and streams it to `pieces` if that is given. A retryable error makes the line
-    /// wait, and a terminal one lets the fallback speak or goes to the API client.
+    /// Asks the speaker's model for a line, and streams it to `pieces` if that is given. A retryable error makes the
+    /// line wait, and a terminal one lets the fallback speak or goes to the API client.
     async fn line(
         &self,
         prompt: &Prompt,
@@ -474,7 +474,7 @@ impl ChatModel for LlmDialect {
         let limits = self.limits(prompt).await;
         let rows = match subject {
             SummarySubject::Person => summary_rows(prompt, &limits, lines),
-            SummarySubject::Story => StoryRequest::new(prompt, &limits).rows(lines),
+            SummarySubject::Recap => RecapRequest::new(prompt, &limits).rows(lines),
         };
         rows.len().max(1)
     }
@@ -512,7 +512,8 @@ impl ChatModel for LlmDialect {
         CACHE_KEPT_FOR.checked_sub(habits.idle_for?)
     }
 
-    /// Asks the speaker's model a question that is answered with yes or no. Returns `None` if there is no usable answer.
+    /// Asks the speaker's model a question that is answered with yes or no. Returns `None` if there is no usable
+    /// answer.
     async fn confirms(&self, prompt: &Prompt, question: MeaningQuestion<'_>) -> Option<bool> {
         let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
             return None;
@@ -584,11 +585,11 @@ impl ChatModel for LlmDialect {
             .with_sampling(self.sampling);
         let request = |limits: &PromptLimits| match subject {
             SummarySubject::Person => summary_request(prompt, limits, before, lines),
-            SummarySubject::Story => StoryRequest::new(prompt, limits).build(before, lines),
+            SummarySubject::Recap => RecapRequest::new(prompt, limits).build(before, lines),
         };
         let tokens_max = match subject {
             SummarySubject::Person => SUMMARY_TOKENS_MAX,
-            SummarySubject::Story => StoryRequest::new(prompt, &call.limits().await).summary_tokens,
+            SummarySubject::Recap => RecapRequest::new(prompt, &call.limits().await).summary_tokens,
         };
 
         let mut reader = SummaryReader::new(before, tokens_max);

@@ -116,9 +116,9 @@ impl AcceptedSize {
         percent(saturating_u32(prompt), self.counted_percent(now)) as usize
     }
 
-    /// Learns from a request that the provider has refused as too long. `stated` holds the numbers in its error, if any.
-    /// Returns true if the same prompt can be sent again, because its reply now gets less space, and false if the prompt
-    /// itself is too long.
+    /// Learns from a request that the provider has refused as too long. `stated` holds the numbers in its error, if
+    /// any. Returns true if the same prompt can be sent again, because its reply now gets less space, and false if the
+    /// prompt itself is too long.
     pub(super) fn note_refusal(
         &mut self,
         request: &RefusedRequest,

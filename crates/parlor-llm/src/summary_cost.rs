@@ -1,7 +1,7 @@
 //! Estimates what it takes to summarize many lines, by building the requests without sending them.
 
 use super::model::ModelPrice;
-use super::prompt::story::StoryRequest;
+use super::prompt::recap::RecapRequest;
 use super::prompt::{PromptLimits, SUMMARY_TOKENS_USUAL, summary_request, summary_rows};
 use super::tokens::LIKELY_PERCENT;
 use parlor_model::TokenCount;
@@ -20,10 +20,10 @@ pub(super) async fn estimate(
     mut lines: &[PromptLine],
     price: Option<ModelPrice>,
 ) -> SummaryCost {
-    let story = StoryRequest::new(prompt, limits);
+    let recap = RecapRequest::new(prompt, limits);
     let summary_tokens_max = match subject {
         SummarySubject::Person => SUMMARY_TOKENS_USUAL,
-        SummarySubject::Story => story.summary_tokens,
+        SummarySubject::Recap => recap.summary_tokens,
     };
     let summary_tokens = summary_tokens_max as u64 * WRITTEN_PERCENT / 100;
 
@@ -32,12 +32,12 @@ pub(super) async fn estimate(
     while !lines.is_empty() {
         let rows = match subject {
             SummarySubject::Person => summary_rows(prompt, limits, lines),
-            SummarySubject::Story => story.rows(lines),
+            SummarySubject::Recap => recap.rows(lines),
         };
         let (batch, rest) = lines.split_at(rows.len().max(1));
         let request = match subject {
             SummarySubject::Person => summary_request(prompt, limits, "", batch),
-            SummarySubject::Story => story.build("", batch),
+            SummarySubject::Recap => recap.build("", batch),
         };
 
         // Each call after the first also reads the summary so far.

@@ -153,8 +153,8 @@ impl Transport {
         })
     }
 
-    /// Sends one request, and learns about the model from its reply or its failure. The error says whether to try again.
-    /// A panic in the library counts as an unreadable reply.
+    /// Sends one request, and learns about the model from its reply or its failure. The error says whether to try
+    /// again. A panic in the library counts as an unreadable reply.
     pub(super) async fn send(
         &self,
         request: &ModelRequest,

@@ -21,20 +21,21 @@ pub(crate) struct RelatedTalks {
 }
 
 impl RelatedTalks {
-    /// Finds the relatives of `room` among the indexed talks, and the time from which they differ from it.
-    pub(crate) fn of(room: &Talk, indexes: &[Arc<LineIndex>]) -> Self {
-        let first_keys: foldhash::HashSet<_> = lines_of(indexes, room.id)
+    /// Finds the relatives of `current` among the indexed talks, and the time from which they differ from it.
+    pub(crate) fn of(current: &Talk, indexes: &[Arc<LineIndex>]) -> Self {
+        let first_keys: foldhash::HashSet<_> = lines_of(indexes, current.id)
             .take(FIRST_LINES)
             .map(|indexed| indexed.key)
             .collect();
 
         // A talk is related if it is an ancestor, branches from this talk or an ancestor, or begins with a copied line.
-        let is_family =
-            |talk: &ConversationId| *talk == room.id || room.state.branched_from.contains(talk);
+        let is_family = |talk: &ConversationId| {
+            *talk == current.id || current.state.branched_from.contains(talk)
+        };
         let related: Vec<_> = indexes
             .iter()
             .flat_map(|index| index.talks())
-            .filter(|talk| talk.id != room.id)
+            .filter(|talk| talk.id != current.id)
             .filter(|talk| {
                 let is_copy = talk.first_said.is_some_and(|key| first_keys.contains(&key));
                 is_family(&talk.id) || talk.branched_from.iter().any(is_family) || is_copy
@@ -45,7 +46,7 @@ impl RelatedTalks {
         }
 
         // This talk has branched off where an original talk first has a line that this one lacks.
-        let own_keys: foldhash::HashSet<_> = lines_of(indexes, room.id)
+        let own_keys: foldhash::HashSet<_> = lines_of(indexes, current.id)
             .map(|indexed| indexed.key)
             .collect();
         let first_lacking_lines = related

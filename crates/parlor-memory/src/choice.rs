@@ -52,7 +52,7 @@ impl RecallScope for MemoryChoice<'_> {
         let current = self.reach.reading.search.current_talk.as_ref();
         let name = match self.reach.source_of(found) {
             MemorySource::Heard(name) => Some(name),
-            MemorySource::Own => current.map(|current| current.room.name_of(current.speaker)),
+            MemorySource::Own => current.map(|current| current.talk.name_of(current.speaker)),
             MemorySource::Notebook => current.map(|current| current.asker.clone()),
         };
         name.is_some_and(|name| {

@@ -1,6 +1,6 @@
 //! Estimates the summaries that an imported chat will cause, before any of it is stored.
 
-use super::story_plan::UNSUMMARIZED_BYTES_MAX;
+use super::recap_plan::UNSUMMARIZED_BYTES_MAX;
 use super::summary::SUMMARIZED_LINES_MAX;
 use crate::turn::chat_model;
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
@@ -44,8 +44,8 @@ pub async fn import_cost(
         }
     }
 
-    let story = story_cost(model, prompt, transcript).await;
-    ImportCost { memory, story }
+    let recap = recap_cost(model, prompt, transcript).await;
+    ImportCost { memory, recap }
 }
 
 /// The lines that go into this character's summary of the person.
@@ -62,8 +62,8 @@ fn lines_with(character_index: usize, transcript: &ChatTranscript, name: &Name) 
     oldest_first(between_them, name)
 }
 
-/// The cost of the story summary, which covers the lines that no longer fit into the talk's prompt.
-async fn story_cost(
+/// The cost of the recap, which covers the lines that no longer fit into the talk's prompt.
+async fn recap_cost(
     model: &dyn ChatModel,
     mut prompt: Prompt,
     transcript: &ChatTranscript,
@@ -80,7 +80,7 @@ async fn story_cost(
     let mut lines = std::mem::take(&mut prompt.memory);
     lines.truncate(budget.lines_out_of_sight + budget.lines_leaving);
     model
-        .summary_cost(&prompt, SummarySubject::Story, &lines)
+        .summary_cost(&prompt, SummarySubject::Recap, &lines)
         .await
 }
 

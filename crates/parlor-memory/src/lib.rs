@@ -22,9 +22,9 @@ mod other_chats;
 mod parts;
 mod past_cache;
 mod reach;
+mod recap;
+mod recap_plan;
 mod search;
-mod story;
-mod story_plan;
 mod summary;
 mod trace;
 pub mod turn;
@@ -43,9 +43,9 @@ pub use self::withholding::{withhold, withhold_for_line};
 use self::choice::{LinesInSight, MemoryChoice};
 use self::meaning::CueEmbedder;
 use self::reach::{MemoryReach, MemoryReading, snapshots};
+use self::recap::{RecapNeed, RecapWriter};
+use self::recap_plan::RecapBounds;
 use self::search::MemorySearch;
-use self::story::{StoryNeed, StoryWriter};
-use self::story_plan::StoryBounds;
 use self::summary::{DueSummary, Summaries};
 use crate::past_cache::{PastSource, RecallLimits};
 use crate::turn::{TalkHistory, TurnContext};
@@ -69,7 +69,7 @@ use std::time::Instant;
 pub struct TalkMemory {
     parts: Arc<MemoryParts>,
     summaries: Arc<Summaries>,
-    stories: Arc<StoryWriter>,
+    recaps: Arc<RecapWriter>,
     cue_embedder: CueEmbedder,
 }
 
@@ -124,7 +124,7 @@ impl TalkMemory {
     pub fn new(parts: Arc<MemoryParts>) -> Self {
         Self {
             summaries: Arc::new(Summaries::new(parts.store().clone())),
-            stories: Arc::new(StoryWriter::new(parts.store().clone())),
+            recaps: Arc::new(RecapWriter::new(parts.store().clone())),
             parts,
             cue_embedder: CueEmbedder::default(),
         }
@@ -165,8 +165,8 @@ impl TalkMemory {
         }
     }
 
-    /// Adds the recalled lines, the summary of the person and the recap of this talk to a prompt whose history begins where
-    /// `budget` says. `meaning` caches the embedding of what was said, for the case that this is called again.
+    /// Adds the recalled lines, the summary of the person and the recap of this talk to a prompt whose history begins
+    /// where `budget` says. `meaning` caches the embedding of what was said, for the case that this is called again.
     async fn add_within_budget(
         &self,
         turn: MemoryTurn<'_>,
@@ -229,7 +229,7 @@ impl TalkMemory {
 
         let mut trace = AnswerTrace::new(self.parts.clone(), context, history, embedder.is_some());
         trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
-        if let Some(bounds) = StoryBounds::of(history, greeting_lines, budget, prompt.is_roleplay())
+        if let Some(bounds) = RecapBounds::of(history, greeting_lines, budget, prompt.is_roleplay())
         {
             self.add_recap(turn, &recall, bounds, prompt, &mut trace)
                 .await?;
@@ -237,33 +237,33 @@ impl TalkMemory {
         Ok(trace)
     }
 
-    /// Adds the recap of the lines that no longer fit into the prompt. `trace` gets the recap that was used, and the lines
-    /// that are to be summarized after the answer.
+    /// Adds the recap of the lines that no longer fit into the prompt. `trace` gets the recap that was used, and the
+    /// lines that are to be summarized after the answer.
     async fn add_recap(
         &self,
         turn: MemoryTurn<'_>,
         recall: &Arc<TurnRecall>,
-        bounds: StoryBounds,
+        bounds: RecapBounds,
         prompt: &mut Prompt,
         trace: &mut AnswerTrace,
     ) -> PortResult<()> {
         // A prompt that is only viewed must cause no calls, and a person in crisis must be answered at once.
         let may_wait_for_recap = !turn.history.is_only_viewed && !prompt.crisis.is_mentioned();
-        let need = StoryNeed {
+        let need = RecapNeed {
             recall,
             bounds,
             runtime: turn.runtime,
             prompt,
             may_wait_for_recap,
-            takes_one_call: turn.model.takes_one_call(&turn.context.me),
+            takes_one_call: turn.model.takes_one_call(&turn.context.character),
         };
-        let plan = Box::pin(self.stories.for_prompt(need)).await?;
+        let plan = Box::pin(self.recaps.for_prompt(need)).await?;
 
         let memories = &mut prompt.chat.get_or_insert_default().memories;
-        memories.privacy = memories.privacy.max(plan.story.privacy);
-        memories.story = plan.story;
-        trace.story = plan.usable;
-        trace.due_story = plan.due.map(|due| (self.stories.clone(), Arc::new(due)));
+        memories.privacy = memories.privacy.max(plan.recap.privacy);
+        memories.recap = plan.recap;
+        trace.recap = plan.usable;
+        trace.due_recap = plan.due.map(|due| (self.recaps.clone(), Arc::new(due)));
         Ok(())
     }
 
@@ -346,7 +346,7 @@ impl TalkMemory {
                 self.summaries
                     .pin(
                         &search.world,
-                        context.room,
+                        context.talk,
                         &acquaintance,
                         first_in_sight,
                         &mut memory,
@@ -364,11 +364,11 @@ impl TalkMemory {
             reading: MemoryReading::load(store, search, memory, &sources).await?,
             sources,
             in_sight: LinesInSight {
-                talk: context.room.id,
+                talk: context.talk.id,
                 ids: in_sight.iter().map(|line| line.id).collect(),
             },
             cue_text: event.map_or_else(|| said_last(context, &history.lines), str::to_owned),
-            present: context.room.names_of(&context.audience),
+            present: context.talk.names_of(&context.audience),
             budget,
         }))
     }
@@ -458,8 +458,8 @@ fn memories_for_prompt(choice: &MemoryChoice<'_>) -> PromptMemories {
     memories
 }
 
-/// Marks the line at which the history of the speaker's next answer will begin. The mark is stored with this answer, and
-/// [`first_budget`] reads it back. It is `None` while no line has to leave the prompt.
+/// Marks the line at which the history of the speaker's next answer will begin. The mark is stored with this answer,
+/// and [`first_budget`] reads it back. It is `None` while no line has to leave the prompt.
 fn next_history_mark(
     history: &TalkHistory,
     greeting_lines: usize,

@@ -124,7 +124,7 @@ impl<'a> MemoryReach<'a> {
         let related = search
             .current_talk
             .as_ref()
-            .map(|current| RelatedTalks::of(&current.room, &indexes))
+            .map(|current| RelatedTalks::of(&current.talk, &indexes))
             .unwrap_or_default();
 
         indexes.insert(
@@ -161,7 +161,7 @@ impl<'a> MemoryReach<'a> {
                 SourceKind::Room(other) => Some(&*other.room),
                 _ => None,
             })
-            .chain(search.current_talk.iter().map(|current| &current.room));
+            .chain(search.current_talk.iter().map(|current| &current.talk));
         chats.have_personas()
             || rooms.any(|room| {
                 search
@@ -178,7 +178,7 @@ impl<'a> MemoryReach<'a> {
     pub(crate) fn other_persona(&self, found: FoundLine<'_>) -> Option<Name> {
         let line = &found.indexed.line;
         let account = line.account?;
-        let current_talk = &self.reading.search.current_talk.as_ref()?.room;
+        let current_talk = &self.reading.search.current_talk.as_ref()?.talk;
 
         let (persona, name) = match &self.kinds[found.source] {
             SourceKind::Written => return None,
@@ -226,7 +226,7 @@ impl<'a> MemoryReach<'a> {
             (SourceKind::Chats, _) if seat == CHARACTER_SEAT => MemorySource::Own,
             (SourceKind::Chats, Some(current)) => MemorySource::Heard(current.asker.clone()),
             (SourceKind::Here, Some(current)) if seat == current.speaker => MemorySource::Own,
-            (SourceKind::Here, Some(current)) => MemorySource::Heard(current.room.name_of(seat)),
+            (SourceKind::Here, Some(current)) => MemorySource::Heard(current.talk.name_of(seat)),
             (SourceKind::Chats | SourceKind::Here, None) => MemorySource::Heard(NAMELESS.into()),
             (SourceKind::Room(other), _) if seat == other.character => MemorySource::Own,
             (SourceKind::Room(other), _) => {
@@ -337,7 +337,7 @@ fn has_heard_in(room: &Talk, member: &TalkMember, line: &TalkLine) -> bool {
 
 pub(crate) fn hearers(current: &CurrentTalk) -> Hearers<'_> {
     Hearers {
-        room: &current.room,
+        talk: &current.talk,
         seats: &current.audience,
     }
 }
@@ -351,9 +351,10 @@ impl RecallScope for MemoryReach<'_> {
         let current = search
             .current_talk
             .as_ref()
-            .filter(|current| current.room.id == found.talk.id);
+            .filter(|current| current.talk.id == found.talk.id);
 
-        // First, whether the character knows the line and these listeners may hear it. Then, whether it has been withdrawn.
+        // First, whether the character knows the line and these listeners may hear it. Then, whether it has been
+        // withdrawn.
         let is_known = match (&self.kinds[found.source], current) {
             (SourceKind::Written, _) => return true,
             (_, Some(current)) => self.is_known_here(current, line),
@@ -382,8 +383,8 @@ impl RecallScope for MemoryReach<'_> {
 }
 
 impl SourceKind {
-    /// Classifies the index of a `room`, or that of the person's chats if there is no room. Returns `None` for a separate
-    /// room, and for one in which the character, or a person who is listening, has no seat.
+    /// Classifies the index of a `room`, or that of the person's chats if there is no room. Returns `None` for a
+    /// separate room, and for one in which the character, or a person who is listening, has no seat.
     fn of(search: &MemorySearch, room: Option<Arc<Talk>>) -> Option<Self> {
         let Some(room) = room else {
             return Some(Self::Chats);
@@ -392,7 +393,7 @@ impl SourceKind {
         if search
             .current_talk
             .as_ref()
-            .is_some_and(|current| current.room.id == room.id)
+            .is_some_and(|current| current.talk.id == room.id)
         {
             return Some(Self::Here);
         }
@@ -432,7 +433,7 @@ impl OtherRoom {
         self.renamed.get_or_init(|| {
             let mut room = Talk::clone(&self.room);
             match current {
-                Some(current) => RoomRules::name_as_in(&mut room, &current.room),
+                Some(current) => RoomRules::name_as_in(&mut room, &current.talk),
                 None => RoomRules::tell_apart(&mut room),
             }
             room

@@ -37,7 +37,7 @@ pub(crate) struct MemorySearch {
 
 /// The talk in which the character is about to speak.
 pub(crate) struct CurrentTalk {
-    pub(crate) room: Talk,
+    pub(crate) talk: Talk,
     pub(crate) speaker: SeatNumber,
     pub(crate) character: Option<RoomCharacter>,
     pub(crate) audience: Vec<SeatNumber>,
@@ -54,7 +54,7 @@ impl CurrentTalk {
     pub(crate) fn other_characters(&self) -> impl Iterator<Item = &TalkMember> {
         self.audience
             .iter()
-            .filter_map(|seat| self.room.member(*seat))
+            .filter_map(|seat| self.talk.member(*seat))
             .filter(|member| member.seat != self.speaker && !member.is_person())
     }
 }
@@ -64,11 +64,11 @@ impl MemorySearch {
     pub(crate) fn is_in_story(&self) -> bool {
         self.current_talk
             .as_ref()
-            .is_some_and(|current| self.world.is_story(&current.room))
+            .is_some_and(|current| self.world.is_story(&current.talk))
     }
 
-    /// The search for the answer in `context`. Other talks are recalled only if a person has asked, and if both the world
-    /// and this talk allow it.
+    /// The search for the answer in `context`. Other talks are recalled only if a person has asked, and if both the
+    /// world and this talk allow it.
     pub(crate) fn for_turn(
         world: &Arc<World>,
         context: &TurnContext<'_>,
@@ -77,23 +77,23 @@ impl MemorySearch {
         let person = context.account_at(context.turn.asker);
         let listeners = context.listeners();
         let remembers_other_talks = world.memory.people == PeopleMemory::Always
-            && context.room.state.options.recalls_other_talks();
+            && context.talk.state.options.recalls_other_talks();
 
         Self {
             world: world.clone(),
-            character: context.me.slug.clone(),
-            character_since: context.me.since,
+            character: context.character.slug.clone(),
+            character_since: context.character.since,
             person,
             playthrough: history.playthrough.clone(),
             remembers_other_talks: remembers_other_talks && person.is_some(),
             listeners,
             current_talk: Some(CurrentTalk {
-                room: context.room.clone(),
+                talk: context.talk.clone(),
                 speaker: context.turn.speaker,
                 character: context.speaker.character.clone(),
                 audience: context.audience.clone(),
                 to: context.turn.to,
-                asker: context.room.name_of(context.turn.asker),
+                asker: context.talk.name_of(context.turn.asker),
                 too_late_from: history.before,
             }),
         }
@@ -124,12 +124,12 @@ impl MemorySearch {
 
     /// The id of the persona that the person who asks has in the current talk.
     pub(crate) fn persona(&self) -> Option<Uuid> {
-        self.current_talk.as_ref()?.room.persona_of(self.person?)
+        self.current_talk.as_ref()?.talk.persona_of(self.person?)
     }
 
     pub(crate) fn addressed_person(&self) -> Option<Uuid> {
         let current = self.current_talk.as_ref()?;
-        current.room.member(current.to)?.account
+        current.talk.member(current.to)?.account
     }
 
     /// True if the character may draw on all that the person has confided elsewhere, because no other person listens.
@@ -173,8 +173,8 @@ impl MemorySearch {
         let chat = self
             .current_talk
             .as_ref()
-            .map(|current| &current.room)
-            .filter(|room| room.is_chat());
+            .map(|current| &current.talk)
+            .filter(|talk| talk.is_chat());
         let is_needed = self.searches_chats() || (chat.is_some() && has_older_lines);
         if !is_needed {
             return Ok(None);
@@ -204,7 +204,7 @@ impl MemorySearch {
             }
             _ => Vec::new(),
         };
-        let current = self.current_talk.as_ref().map(|current| &current.room);
+        let current = self.current_talk.as_ref().map(|current| &current.talk);
         // The current room is always searched, even if it is not among the shared ones.
         if let Some(current) = current
             && !current.is_chat()
@@ -214,7 +214,7 @@ impl MemorySearch {
         }
 
         let phrases = &self.world.crisis_phrases;
-        let current_id = current.map(|room| room.id);
+        let current_id = current.map(|talk| talk.id);
         parts
             .past
             .rooms(parts.store(), phrases, rooms, current_id)

@@ -45,8 +45,8 @@ async fn until_cache_is_free(model: &dyn ChatModel, speaker: &Character) {
 }
 
 /// True if the talk is long enough for its prompts to use the pinned summary instead of the latest.
-fn uses_pinned_summary(room: &Talk) -> bool {
-    room.state.lines > UNPINNED_LINES
+fn uses_pinned_summary(talk: &Talk) -> bool {
+    talk.state.lines > UNPINNED_LINES
 }
 
 /// Returns the summary that this talk may use. A branch gets none if the summary covers what was
@@ -59,7 +59,7 @@ pub(crate) fn for_talk<'a>(reach: &MemoryReach<'a>) -> &'a str {
         .is_some_and(|at| at <= memory.through);
     match &search.current_talk {
         _ if !search.searches_chats() || covers_source_after_branch => "",
-        Some(current) if uses_pinned_summary(&current.room) => &memory.pinned,
+        Some(current) if uses_pinned_summary(&current.talk) => &memory.pinned,
         _ => &memory.summary,
     }
 }
@@ -158,8 +158,8 @@ impl Summaries {
         });
     }
 
-    /// Adds the due lines to the summary with at most [`CALLS_MAX`] calls, and stores it after each. It stops without an
-    /// error if the memory has changed meanwhile, or if a failed call is to be tried again after a later answer.
+    /// Adds the due lines to the summary with at most [`CALLS_MAX`] calls, and stores it after each. It stops without
+    /// an error if the memory has changed meanwhile, or if a failed call is to be tried again after a later answer.
     async fn summarize(
         &self,
         due: &DueSummary,
@@ -237,8 +237,8 @@ impl Summaries {
 }
 
 /// How often the same lines are tried before they are left out of a summary, after a call that ended with this `error`.
-/// The model has just answered the person, so a failure is probably about these lines, and would recur after every answer.
-/// `None` for an error that doesn't count against the lines, such as a spent budget.
+/// The model has just answered the person, so a failure is probably about these lines, and would recur after every
+/// answer. `None` for an error that doesn't count against the lines, such as a spent budget.
 fn tries_max_after(error: Option<&PortError>) -> Option<u32> {
     match error.map(PortError::state) {
         None | Some(AnswerState::Refused | AnswerState::Filtered | AnswerState::BadRequest) => {
@@ -275,7 +275,7 @@ impl DueSummary {
         let MemoryReading { search, memory, .. } = reach.reading;
         // A branch can't see all the lines that the summary covers, so it never renews it.
         let current = search.current_talk.as_ref().filter(|current| {
-            search.searches_chats() && current.room.state.branched_from.is_empty()
+            search.searches_chats() && current.talk.state.branched_from.is_empty()
         })?;
         // The request names whoever is addressed as its subject.
         let acquaintance = search
@@ -291,7 +291,7 @@ impl DueSummary {
             || count_lines_elsewhere(
                 &lacking,
                 &indexes,
-                current.room.id,
+                current.talk.id,
                 acquaintance.owner,
                 memory.through,
             ) >= UNSUMMARIZED_ELSEWHERE_MAX;
@@ -313,7 +313,7 @@ impl DueSummary {
         Some(Self {
             lines: lines.collect(),
             acquaintance,
-            talk: current.room.id,
+            talk: current.talk.id,
             memory: memory.clone(),
             times,
         })
@@ -321,8 +321,8 @@ impl DueSummary {
 }
 
 /// The lines that the summary of `person` doesn't cover yet, the latest first, each with its speaker's name. Only the
-/// person's lines, the character's answers to them, and the narration of their chats count, because the person can't take
-/// back any others.
+/// person's lines, the character's answers to them, and the narration of their chats count, because the person can't
+/// take back any others.
 fn lacking_lines<'p>(
     reach: &MemoryReach<'_>,
     past: &Past<'p>,
@@ -339,7 +339,7 @@ fn lacking_lines<'p>(
     for found in new_lines {
         let line = &found.indexed.line;
         let from = match reach.source_of(found) {
-            MemorySource::Own => current.room.name_of(current.speaker),
+            MemorySource::Own => current.talk.name_of(current.speaker),
             MemorySource::Heard(name) if !line.is_by_character() => name,
             MemorySource::Heard(_) | MemorySource::Notebook => continue,
         };

@@ -1,8 +1,8 @@
 //! The follow-up work for an answer: storing what was recalled for it, embedding lines, and
 //! renewing the summaries.
 
-use super::story::StoryWriter;
-use super::story_plan::DueStory;
+use super::recap::RecapWriter;
+use super::recap_plan::DueRecap;
 use super::summary::{DueSummary, Summaries};
 use crate::parts::MemoryParts;
 use crate::past_cache::UnembeddedLines;
@@ -11,7 +11,7 @@ use parlor_model::{ConversationId, MessageId};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::AnswerRecall;
 use parlor_ports::past_lines::LineRange;
-use parlor_ports::stories::StoryPoint;
+use parlor_ports::recaps::RecapPoint;
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::ChatModel;
 use parlor_world::Prompt;
@@ -32,8 +32,8 @@ pub struct AnswerTrace {
     to_embed: Option<UnembeddedLines>,
     pub(crate) due_summary: Option<(Arc<Summaries>, Arc<DueSummary>)>,
     /// The summary of the talk's earlier lines that the prompt has.
-    pub story: Option<StoryPoint>,
-    pub(crate) due_story: Option<(Arc<StoryWriter>, Arc<DueStory>)>,
+    pub recap: Option<RecapPoint>,
+    pub(crate) due_recap: Option<(Arc<RecapWriter>, Arc<DueRecap>)>,
 }
 
 impl AnswerTrace {
@@ -45,7 +45,7 @@ impl AnswerTrace {
         history: &TalkHistory,
         embeds: bool,
     ) -> Self {
-        let talk = context.room;
+        let talk = context.talk;
         let to_embed = embeds.then(|| UnembeddedLines {
             world: talk.world.clone(),
             kind: talk.kind,
@@ -65,8 +65,8 @@ impl AnswerTrace {
                 .map(|person| context.acquaintance(person)),
             to_embed,
             due_summary: None,
-            story: None,
-            due_story: None,
+            recap: None,
+            due_recap: None,
         }
     }
 
@@ -104,8 +104,8 @@ impl AnswerTrace {
         if let Some(lines) = self.to_embed.clone() {
             self.parts.past.to_embed.add(lines);
         }
-        if let Some((stories, due)) = &self.due_story {
-            stories.start(due.clone(), runtime, prompt);
+        if let Some((recaps, due)) = &self.due_recap {
+            recaps.start(due.clone(), runtime, prompt);
         }
         if let Some((summaries, due)) = self.due_summary.clone() {
             summaries.renew(due, runtime.clone(), prompt.clone());

@@ -18,10 +18,10 @@ use uuid::Uuid;
 const GUARDED_CAST_MAX: usize = 200;
 
 pub struct TurnContext<'a> {
-    pub room: &'a Talk,
+    pub talk: &'a Talk,
     pub turn: &'a RoomTurn,
     pub speaker: &'a TalkMember,
-    pub me: Arc<Character>,
+    pub character: Arc<Character>,
     /// The seats that can hear the turn, including the speaker's.
     pub audience: Vec<SeatNumber>,
 }
@@ -55,27 +55,27 @@ impl TalkHistory {
         if !self.is_whole {
             return None;
         }
-        context.room.greeting_privacy(&context.audience)
+        context.talk.greeting_privacy(&context.audience)
     }
 }
 
 impl TurnContext<'_> {
     pub fn hearers(&self) -> Hearers<'_> {
         Hearers {
-            room: self.room,
+            talk: self.talk,
             seats: &self.audience,
         }
     }
 
     /// The account of the person in a seat.
     pub fn account_at(&self, seat: SeatNumber) -> Option<Uuid> {
-        self.room.member(seat)?.account
+        self.talk.member(seat)?.account
     }
 
     /// The name of the talk's owner.
     pub fn player(&self) -> Option<Name> {
-        self.room
-            .person(self.room.owner)
+        self.talk
+            .person(self.talk.owner)
             .map(|owner| owner.name.clone())
     }
 
@@ -91,19 +91,19 @@ impl TurnContext<'_> {
     pub fn acquaintance(&self, person: Uuid) -> Acquaintance {
         Acquaintance {
             owner: person,
-            world: self.room.world.clone(),
-            character: self.me.slug.clone(),
+            world: self.talk.world.clone(),
+            character: self.character.slug.clone(),
         }
     }
 
     /// False for deleted lines, and for lines heard by an earlier character with the same slug.
     pub fn is_own_memory(&self, line: &TalkLine) -> bool {
-        !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
+        !line.changes.deleted && self.character.since.is_none_or(|since| since <= line.at)
     }
 
     /// The names that a line in this talk could impersonate, whether or not their owners are present.
     pub fn guarded_names(&self, world: &World) -> Vec<Name> {
-        let members = self.room.members.iter().map(|member| &member.name);
+        let members = self.talk.members.iter().map(|member| &member.name);
         let cast = world.public_cast().take(GUARDED_CAST_MAX);
         members
             .chain(cast.map(|character| &character.name))
@@ -130,14 +130,14 @@ pub fn chat_for_prompts(mut chat: Talk, character: &Character, own_name: Option<
 /// The character in a seat, under the name that they have there.
 pub fn character_at(
     runtime: &WorldRuntime,
-    room: &Talk,
+    talk: &Talk,
     member: &TalkMember,
 ) -> Option<Arc<Character>> {
     Some(
         runtime
             .engine
             .rooms()?
-            .character(room, member)?
+            .character(talk, member)?
             .with_name(&member.name),
     )
 }

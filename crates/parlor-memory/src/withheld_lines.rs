@@ -12,8 +12,8 @@ use parlor_ports::memories::Acquaintance;
 use parlor_ports::store::PersonMemoryStore;
 use uuid::Uuid;
 
-/// For each line, why one of the characters who heard it doesn't have it when it answers `reader`. `None` for a line that
-/// all of them have. If several have a reason, the first character's is given.
+/// For each line, why one of the characters who heard it doesn't have it when it answers `reader`. `None` for a line
+/// that all of them have. If several have a reason, the first character's is given.
 pub async fn withheld_reasons(
     parts: &MemoryParts,
     talk: &Talk,
@@ -33,7 +33,7 @@ pub async fn withheld_reasons(
         .chain(talk.seat_of(reader))
         .collect();
     let hearers = Hearers {
-        room: talk,
+        talk,
         seats: &seats,
     };
     let runtime = parts.process.runtime(&talk.world);

@@ -258,8 +258,8 @@ async fn echoing_answers(
         .await
 }
 
-/// The other characters of the talk in which the words were said, followed by the one whose answers are searched. Empty if
-/// the world is not running.
+/// The other characters of the talk in which the words were said, followed by the one whose answers are searched. Empty
+/// if the world is not running.
 fn characters_involved(
     world: Option<&World>,
     acquaintance: &Acquaintance,

@@ -46,13 +46,13 @@ use crate::personas::PersonaStore;
 use crate::playthroughs::Playthroughs;
 use crate::presence::Presence;
 use crate::recall::Recall;
+use crate::recaps::RecapStore;
 use crate::retention::RetentionStore;
 use crate::room_store::RoomStore;
 use crate::server::{ServerReport, ServerWarning};
 use crate::session_edits::SessionEdits;
 use crate::sessions::{SessionAppends, Sessions};
 use crate::store_size::{AccountSizes, SizeSamples, StoreSize};
-use crate::stories::StoryStore;
 use crate::talks::TalkReader;
 use crate::travel::{TravelReports, TravelStore};
 use crate::usage::UsageStore;
@@ -383,7 +383,7 @@ pub trait Store:
     + Memories
     + PastLines
     + Notebooks
-    + StoryStore
+    + RecapStore
     + CheckIns
     + FactStore
     + PersonaStore

@@ -64,7 +64,7 @@ pub struct IndexedLine {
     pub(super) novelty: f32,
     /// A cache for [`PainfulQuotes::are_in`].
     pub(super) word_runs: OnceLock<Vec<u64>>,
-    /// A cache for [`super::StoryDigest`].
+    /// A cache for [`super::RecapDigest`].
     pub(super) text_digest: OnceLock<u128>,
     /// Computed when the line is first recalled, since it is often recalled again for the next answers.
     terms: OnceLock<Box<LineTerms>>,

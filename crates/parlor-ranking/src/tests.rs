@@ -459,7 +459,7 @@ fn a_story_has_no_lines_from_a_crisis() {
         (1, Ai, "I am here."),
         (1, User, "It has been like this for weeks."),
     ]);
-    let lines = index.story_lines(talk(1), true);
+    let lines = index.recap_lines(talk(1), true);
     let texts: Vec<_> = lines.iter().map(|one| &one.line.text).collect();
     assert_eq!(texts, ["I take the key.", "It is cold."]);
 }

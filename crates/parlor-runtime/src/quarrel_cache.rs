@@ -112,7 +112,12 @@ impl QuarrelCache {
         for line in lines.filter_map(QuarrelLine::of) {
             self.book.lock().record(line);
         }
-        scene.quarrels = self.of(world, &scene.me, scene.conversation.id, scene.envelope.time);
+        scene.quarrels = self.of(
+            world,
+            &scene.character,
+            scene.conversation.id,
+            scene.envelope.time,
+        );
     }
 
     /// The quarrels that a character has at `now`, in the conversation or talk `here`.

@@ -99,8 +99,8 @@ pub struct CompanionLife {
     pub experiences: Vec<PromptExperience>,
 }
 
-/// The life of the companion of `owner` who speaks as `character`. A talk that names only the kind of character, as a chat does, is with
-/// the first companion of that kind. Another person's companion has no life here.
+/// The life of the companion of `owner` who speaks as `character`. A talk that names only the kind of character, as a
+/// chat does, is with the first companion of that kind. Another person's companion has no life here.
 pub async fn companion_life(
     store: &dyn Store,
     world: &World,

@@ -74,7 +74,7 @@ pub struct ImportCost {
     /// them.
     pub memory: SummaryCost,
     /// The cost of summarizing its story so far, which happens only if the imported talk is continued.
-    pub story: SummaryCost,
+    pub recap: SummaryCost,
 }
 
 /// What chats need beyond [`TalkPort`]. Every process that accepts lines has this port, so it also counts lines for the

@@ -186,7 +186,7 @@ pub enum SummarySubject {
     /// What is known of a person, from all their talks with the character.
     Person,
     /// What has happened in one talk.
-    Story,
+    Recap,
 }
 
 /// What a language model does for chats with people, besides speaking.
@@ -287,8 +287,7 @@ pub struct PhraseRequest<'a> {
     /// The slug of the speaker's character.
     pub character: &'a str,
     pub topic: &'a str,
-    /// The speaker's name.
-    pub me: &'a str,
+    pub speaker_name: &'a str,
     /// The name of the character who is spoken to.
     pub other: &'a str,
     /// Something that the speaker likes.

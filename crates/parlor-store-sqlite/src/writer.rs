@@ -400,8 +400,8 @@ impl WriterThread {
     }
 }
 
-/// Moves `first` and the waiting jobs into `group`, up to [`GROUP_MAX`]. A request that is not a job ends the group, and
-/// is returned so that it can be handled after it.
+/// Moves `first` and the waiting jobs into `group`, up to [`GROUP_MAX`]. A request that is not a job ends the group,
+/// and is returned so that it can be handled after it.
 fn gather_jobs(
     first: WriteRequest,
     inbox: &mut mpsc::Receiver<WriteRequest>,

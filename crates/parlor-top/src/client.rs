@@ -380,8 +380,8 @@ impl ApiClient {
     }
 }
 
-/// Sends an update for each event of the conversation `id` in `stream`, until the conversation is over. Fails if the stream
-/// ends before that.
+/// Sends an update for each event of the conversation `id` in `stream`, until the conversation is over. Fails if the
+/// stream ends before that.
 async fn forward_events(
     id: &str,
     stream: Response,

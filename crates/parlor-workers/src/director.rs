@@ -91,8 +91,8 @@ impl WorldDirector {
         self.relay.write_and_send(sends, commit).await
     }
 
-    /// Finds the move with this id among the recent moves of the group's first member. It exists if the same request was
-    /// made before.
+    /// Finds the move with this id among the recent moves of the group's first member. It exists if the same request
+    /// was made before.
     async fn earlier_move(
         &self,
         world: &World,

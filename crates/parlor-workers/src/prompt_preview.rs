@@ -101,8 +101,14 @@ pub async fn rehearse(
     // Decide the step again, and add what a real step adds for a language model: the background and the facts.
     let mut prompt = decide_prompt(engine, &scene)?;
     let world = engine.world();
-    let mut lines =
-        witnessed::lines(store, world, &scene.me, Some(id), WITNESSED_LINES_MAX).await?;
+    let mut lines = witnessed::lines(
+        store,
+        world,
+        &scene.character,
+        Some(id),
+        WITNESSED_LINES_MAX,
+    )
+    .await?;
     // The speaker could not have witnessed what was said after the event.
     lines.retain(|line| line.created_at <= scene.envelope.time);
     let background = background_of(world, &scene, &prompt, &lines);
@@ -210,7 +216,7 @@ async fn load_scene(
     };
     Ok(Scene {
         envelope: Arc::new(event),
-        me: character,
+        character,
         conversation: Arc::new(conversation),
         heard: record.message,
         memory: if is_first { Vec::new() } else { record.memory },

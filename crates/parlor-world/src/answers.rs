@@ -237,8 +237,8 @@ impl ScriptedAnswers {
             || !self.everybody.answers_to(question).is_empty()
     }
 
-    /// The world's own question for which `line` is exactly one of the phrases, if `character` can answer it. Case, accents
-    /// and punctuation make no difference, and neither does the character's name at either end.
+    /// The world's own question for which `line` is exactly one of the phrases, if `character` can answer it. Case,
+    /// accents and punctuation make no difference, and neither does the character's name at either end.
     pub fn exact_question(&self, line: &str, character: &Character) -> Option<&str> {
         if self.by_phrase.is_empty() {
             return None;

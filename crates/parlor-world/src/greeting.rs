@@ -211,7 +211,7 @@ pub(super) fn named_macros(
     dice: Dice,
 ) -> MacroValues {
     MacroValues {
-        me: speaker_name,
+        character_name: speaker_name,
         other: if to.is_empty() {
             "everybody".to_owned()
         } else {

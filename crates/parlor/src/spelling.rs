@@ -133,8 +133,8 @@ fn nested_commands_named(typed: &str, command: &Command) -> Vec<String> {
         .collect()
 }
 
-/// A hint at the command that `typed`, which is one of the `words`, may have been meant as. One that differs in a single
-/// letter is preferred.
+/// A hint at the command that `typed`, which is one of the `words`, may have been meant as. One that differs in a
+/// single letter is preferred.
 fn similar_command_hint(typed: &str, words: &[OsString]) -> Option<String> {
     let typed_index = words
         .iter()

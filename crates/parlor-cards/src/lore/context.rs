@@ -14,7 +14,7 @@ pub struct LoreContext<'a> {
     /// Who said each of them, where that is known.
     pub speakers: &'a [&'a str],
     /// The character's name among the speakers.
-    pub me: &'a str,
+    pub character_name: &'a str,
     /// What the conversation is about. It is searched however long ago it was chosen.
     pub topic: &'a str,
     /// The texts that an entry may search as well: the person's persona, and the card's description, personality, note,

@@ -87,7 +87,9 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
 
         for (index, keys) in (talk.lines.len() - keys_by_line.len()..).zip(keys_by_line) {
             // Each of the character's own lines had a prompt. Its search is repeated only for the timed effects.
-            if search.lines >= first_replayed && talk.speakers.get(index) == Some(&talk.me) {
+            if search.lines >= first_replayed
+                && talk.speakers.get(index) == Some(&talk.character_name)
+            {
                 search.activate(REPLAYED_ROUNDS_MAX);
             }
             for key in keys {

@@ -114,8 +114,8 @@ impl<'a> MacroExpansion<'a> {
     fn name_tag(&self, rest: &str) -> Option<(usize, &'a str)> {
         let names = [
             ("<user>", &self.values.other),
-            ("<bot>", &self.values.me),
-            ("<char>", &self.values.me),
+            ("<bot>", &self.values.character_name),
+            ("<char>", &self.values.character_name),
         ];
         names.into_iter().find_map(|(tag, name)| {
             let is_there = rest.get(..tag.len())?.eq_ignore_ascii_case(tag);
@@ -156,7 +156,7 @@ impl<'a> MacroExpansion<'a> {
 
         let text: &str = match meaning {
             Macro::Group if !values.group.is_empty() => &values.group,
-            Macro::Character | Macro::Group => &values.me,
+            Macro::Character | Macro::Group => &values.character_name,
             Macro::Person => &values.other,
             Macro::Persona => &values.persona,
             Macro::Original => self.original.unwrap_or_default(),

@@ -26,7 +26,7 @@ use variables::PromptVariables;
 #[derive(Debug, Clone)]
 pub struct MacroValues {
     /// `{{char}}`
-    pub me: String,
+    pub character_name: String,
     /// `{{user}}`: the owner of a talk, or else whom the character speaks to.
     pub other: String,
     /// `{{group}}`: the characters of a room. If it is empty, the macro gives the speaker's name.

@@ -222,8 +222,8 @@ impl<'a> MacroText<'a> {
     }
 }
 
-/// Makes the `{{else}}` at `divider` that of the innermost open block, unless that has one already. An `{{else}}` that is
-/// nested in the block's own tag, as in `{{if {{else}}}}`, is ignored.
+/// Makes the `{{else}}` at `divider` that of the innermost open block, unless that has one already. An `{{else}}` that
+/// is nested in the block's own tag, as in `{{if {{else}}}}`, is ignored.
 fn divide_innermost(stack: &mut [OpenBlock], divider: MacroSpan) {
     if let Some(block) = stack.last_mut()
         && block.is_before(divider.start)
@@ -232,8 +232,8 @@ fn divide_innermost(stack: &mut [OpenBlock], divider: MacroSpan) {
     }
 }
 
-/// Takes the innermost block off `stack`, ends it at `closing`, and returns it with the offset of its opening tag. `None`
-/// if no block is open, or if `closing` is nested in the block's own tag, as in `{{if {{/if}}}}`.
+/// Takes the innermost block off `stack`, ends it at `closing`, and returns it with the offset of its opening tag.
+/// `None` if no block is open, or if `closing` is nested in the block's own tag, as in `{{if {{/if}}}}`.
 fn close_innermost(stack: &mut Vec<OpenBlock>, closing: MacroSpan) -> Option<(usize, MacroBlock)> {
     let block = stack.pop_if(|block| block.is_before(closing.start))?;
     Some((block.opening.start, block.closed_by(closing)))

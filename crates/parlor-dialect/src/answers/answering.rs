@@ -53,8 +53,8 @@ impl AnsweringDialect {
         }
 
         let line = prompt.line_to_answer()?;
-        // A further line is one that does not answer the person directly: the speaker goes on unprompted, or the line to
-        // answer is not from somebody whom they address.
+        // A further line is one that does not answer the person directly: the speaker goes on unprompted, or the line
+        // to answer is not from somebody whom they address.
         let is_speaking_on = *task != ChatTask::Answer || line.from == prompt.speaker.name;
         let is_further_line = is_speaking_on || !prompt.to.contains(&line.from);
         // If the person's last line was not understood, a further line is only attentive as well.

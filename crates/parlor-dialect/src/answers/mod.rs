@@ -297,8 +297,8 @@ impl AnswerBook {
             .or_else(|| self.default_answer(&point.question, prompt, name))
     }
 
-    /// The [`Self::symbol_values`], plus the symbol that the point itself gives. If that names somebody against whom the
-    /// speaker holds a grudge, `recalled` is the line that caused it.
+    /// The [`Self::symbol_values`], plus the symbol that the point itself gives. If that names somebody against whom
+    /// the speaker holds a grudge, `recalled` is the line that caused it.
     fn values_for_point(
         &self,
         point: &LinePoint,

@@ -65,7 +65,8 @@ impl Phrasing for Phrasebook {
             &self.suitable[at]
         };
 
-        let words = VariableValues::given(phrase.topic, phrase.other, phrase.me, phrase.like);
+        let words =
+            VariableValues::given(phrase.topic, phrase.other, phrase.speaker_name, phrase.like);
         let mut order = in_order(own, shared, roll);
         let fillable = order
             .clone()
@@ -142,7 +143,7 @@ mod tests {
             mood: Mood::Neutral,
             character: "pip",
             topic: "tea at four",
-            me: "Pip",
+            speaker_name: "Pip",
             other: "Tock",
             like: None,
         }

@@ -92,7 +92,8 @@ impl ConversationScript<'_> {
             }
         }
 
-        // Otherwise the speaker reacts to the previous one, unless that reaction would read badly after the earlier lines.
+        // Otherwise the speaker reacts to the previous one, unless that reaction would read badly after the earlier
+        // lines.
         let reaction = self.reaction(speaker, to);
         let act = if follows_well(reaction, earlier) {
             reaction

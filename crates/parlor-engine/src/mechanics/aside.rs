@@ -91,7 +91,7 @@ impl Mechanic for Aside {
             return;
         };
         let is_over = !scene.conversation.is_active();
-        if scene.me.slug.as_str() != self.by || (is_over && !self.all) {
+        if scene.character.slug.as_str() != self.by || (is_over && !self.all) {
             return;
         }
 

@@ -120,7 +120,7 @@ impl Grudges {
         // The two have no quarrel with each other. An opening line may complain about a third character.
         let dice = prompt.dice;
         if prompt.purpose == Purpose::Open {
-            let holds_grudge = grudges.first()?.holder == scene.me.name;
+            let holds_grudge = grudges.first()?.holder == scene.character.name;
             let complains = holds_grudge && dice.chance("grudges/complain", self.bring_up);
             return complains.then_some(QuarrelTurn::Complain);
         }
@@ -141,8 +141,12 @@ impl Grudges {
         is_last: bool,
         apology_from: u32,
     ) -> Option<QuarrelTurn> {
-        let own_grudge = grudges.iter().find(|grudge| grudge.holder == scene.me.name);
-        let is_offender = grudges.iter().any(|grudge| grudge.holder != scene.me.name);
+        let own_grudge = grudges
+            .iter()
+            .find(|grudge| grudge.holder == scene.character.name);
+        let is_offender = grudges
+            .iter()
+            .any(|grudge| grudge.holder != scene.character.name);
         // When nothing else happens, the wronged one sulks and the offender feels guilty.
         let cold_turn = if own_grudge.is_some() {
             QuarrelTurn::Sulk

@@ -38,7 +38,7 @@ impl ActionOffer {
     /// has created has no actions, because its creator writes its instructions.
     pub(super) fn of(mind: FactMind<'_>, allowed: Option<&[String]>) -> Self {
         let mut offer = Self::default();
-        if mind.me.owner.is_some() {
+        if mind.character.owner.is_some() {
             return offer;
         }
         let Some(asker) = mind.listeners.first() else {
@@ -50,7 +50,7 @@ impl ActionOffer {
         offer.values = asker.values.clone();
 
         let own_actions = plot.actions.iter().filter(|action| {
-            mind.me.is_in(&action.performers)
+            mind.character.is_in(&action.performers)
                 && allowed.is_none_or(|names| names.contains(&action.name))
         });
         for action in own_actions.cloned() {

@@ -99,7 +99,7 @@ impl Inquiry {
         let line_run = TermRun::of(text);
         let has_phrase = |phrases: &[TermRun]| line_run.longest_of(phrases).is_some();
         let terms = all_terms
-            .without(&TermSet::of(&mind.me.name))
+            .without(&TermSet::of(&mind.character.name))
             .without(&ASKING_WORDS);
         // Requests are recognised only in English, so in other languages any line with a verb and a subject counts as one.
         let may_request = terms.term_count() <= REQUEST_TERMS_MAX && is_foreign(text);
@@ -145,7 +145,7 @@ impl Inquiry {
             && answers
                 .questions
                 .iter()
-                .filter(|(name, _)| answers.has_answer(name, mind.me))
+                .filter(|(name, _)| answers.has_answer(name, mind.character))
                 .flat_map(|(_, phrases)| phrases)
                 .filter(|phrase| phrase.contains(' '))
                 .any(|phrase| self.run.position(&TermRun::of(phrase)).is_some())

@@ -99,7 +99,7 @@ pub struct FactMind<'a> {
     pub world: &'a World,
     /// The facts that were posted to the running world, as opposed to those in its file.
     pub posted: &'a FactBook,
-    pub me: &'a Character,
+    pub character: &'a Character,
     /// The person who asks comes first. Empty when characters talk among themselves.
     pub listeners: &'a [PlotListener],
 }
@@ -114,7 +114,7 @@ impl<'a> FactMind<'a> {
         let mind = FactMind {
             world,
             posted,
-            me: &prompt.speaker,
+            character: &prompt.speaker,
             listeners: &[],
         };
         let subject = prompt
@@ -155,9 +155,12 @@ impl<'a> FactMind<'a> {
         if !self.is_on(fact) || is_exposed_lie() {
             return None;
         }
-        if !fact.is_witnessed_by(self.me) {
+        if !fact.is_witnessed_by(self.character) {
             let has_heard = self.all_listeners(|listener| {
-                listener.case.source_for(&self.me.slug, fact.id).is_some()
+                listener
+                    .case
+                    .source_for(&self.character.slug, fact.id)
+                    .is_some()
             });
             return has_heard.then_some(PromptFactKind::Hearsay);
         }
@@ -227,15 +230,15 @@ impl<'a> FactMind<'a> {
     /// The facts that the character has witnessed, whether or not it may tell them: the events, latest first, and then
     /// the facts of the world file.
     pub(super) fn witnessed(self) -> Vec<&'a Arc<Fact>> {
-        let mut facts = self.posted.witnessed_by(self.me);
+        let mut facts = self.posted.witnessed_by(self.character);
         if let Some(own_book) = self.own_book().filter(|own_book| !own_book.is_empty()) {
-            facts.extend(own_book.witnessed_by(self.me));
+            facts.extend(own_book.witnessed_by(self.character));
             // Only events have a time. The events of the two books are merged by it.
             facts.retain(|fact| fact.at.is_some());
             facts.sort_by_key(|fact| fact.at);
         }
         facts.reverse();
-        facts.extend(self.world.plot.facts.witnessed_by(self.me));
+        facts.extend(self.world.plot.facts.witnessed_by(self.character));
         facts.retain(|fact| self.is_on(fact));
         facts
     }
@@ -251,9 +254,13 @@ impl<'a> FactMind<'a> {
         fresh: Vec<KnownFact>,
     ) -> Vec<KnownFact> {
         let books: Vec<_> = self.books().collect();
-        let recalled = FactBook::relevant(&books, self.me, self.learned_by_asker(), cue, &|fact| {
-            self.kind_of(fact).is_some()
-        });
+        let recalled = FactBook::relevant(
+            &books,
+            self.character,
+            self.learned_by_asker(),
+            cue,
+            &|fact| self.kind_of(fact).is_some(),
+        );
         let (recalled_authored, recalled_events) = authored_and_events(&recalled);
         let (authored, events) = authored_and_events(witnessed);
 

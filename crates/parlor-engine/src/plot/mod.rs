@@ -27,6 +27,6 @@ pub use self::case::{FactHearing, PlayerCase};
 pub use self::leaks::leaked_secrets;
 pub use self::mind::{FactMind, PlotListener};
 pub use self::mystery::{LineAccusation, OpenTopics};
-pub use self::outcome::{PlotOutlook, TellingScene};
+pub use self::outcome::{PromptedFacts, TellingScene};
 pub use self::proof::{CaseFlaw, CaseProof, CaseSolution, SleuthMove, SolutionStep};
 pub use self::turn::PlotTurn;

@@ -41,7 +41,8 @@ impl SuspectNames {
                 names.push(part.clone());
                 names.extend(TITLES.map(|title| format!("{title} {part}")));
             } else if !is_shared_with_cast {
-                // The briefing uses this part for somebody else too, so it counts only with a title that the facts give it.
+                // The briefing uses this part for somebody else too, so it counts only with a title that the facts give
+                // it.
                 names.extend(titled_in_facts(world, briefing, part));
             }
         }

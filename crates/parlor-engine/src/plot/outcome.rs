@@ -22,7 +22,7 @@ const CANDIDATES_MAX: usize = 3;
 
 /// The facts that were in the prompt, kept to work out afterwards what the answer has told.
 #[derive(Debug, Clone)]
-pub struct PlotOutlook {
+pub struct PromptedFacts {
     pub(super) known_facts: Vec<KnownFact>,
     /// The fact that the person's line asks for.
     pub(super) asked: Option<FactId>,
@@ -45,7 +45,7 @@ pub struct TellingScene {
     pub talk: ConversationId,
     /// The id of the turn, which differs for each version of the line.
     pub turn: MessageId,
-    pub me: Arc<Character>,
+    pub character: Arc<Character>,
     /// The characters who listen, and the speaker.
     pub characters: Vec<(SeatNumber, Arc<Character>)>,
     pub people: Vec<PlotListener>,
@@ -54,12 +54,12 @@ pub struct TellingScene {
     pub dice: Dice,
 }
 
-impl PlotOutlook {
-    /// Whether the answer is hidden from people who join the talk later. It is if its prompt had a fact that was allowed
-    /// only because of who is listening now, since the answer may draw on that fact.
+impl PromptedFacts {
+    /// Whether the answer is hidden from people who join the talk later. It is if its prompt had a fact that was
+    /// allowed only because of who is listening now, since the answer may draw on that fact.
     pub fn privacy(&self) -> Privacy {
-        // `Admissible` is a secret whose condition all present listeners meet, and `Hearsay` is a fact that the character
-        // was told while all of them were there. Neither need be true of a newcomer.
+        // `Admissible` is a secret whose condition all present listeners meet, and `Hearsay` is a fact that the
+        // character was told while all of them were there. Neither need be true of a newcomer.
         let has_listener_bound_facts = self.known_facts.iter().any(|known| {
             matches!(
                 known.kind,
@@ -92,12 +92,12 @@ impl PlotOutlook {
         let by_speaker = told_facts
             .iter()
             .filter(|fact| scene.is_news(fact))
-            .map(|fact| scene.telling(fact, Some(&scene.me)));
+            .map(|fact| scene.telling(fact, Some(&scene.character)));
         // A remark is recorded so that it is made once. It tells the others in the room nothing.
         let remark = self.remarked.iter().map(|fact| Telling {
             before: Vec::new(),
             gossip_to: None,
-            ..scene.telling(fact, Some(&scene.me))
+            ..scene.telling(fact, Some(&scene.character))
         });
         let tellings = by_person
             .chain(by_speaker)
@@ -110,7 +110,7 @@ impl PlotOutlook {
             TakenAction {
                 id: ActionId::derive(scene.talk.0, &format!("{} {number}", scene.turn)),
                 talk: scene.talk,
-                character: scene.me.address().clone(),
+                character: scene.character.address().clone(),
                 name: call.name.clone(),
                 change: declared_change(&scene.world, &call.name, &arguments),
                 arguments,
@@ -138,7 +138,7 @@ impl PlotOutlook {
     /// tell is always among them. The caller has the model confirm each, so there are at most [`CANDIDATES_MAX`].
     pub fn maybe_told(&self, scene: &TellingScene, reply: &str) -> Vec<Arc<Fact>> {
         let reply_terms = TermSet::of(reply);
-        let own_name = TermSet::of(&scene.me.name);
+        let own_name = TermSet::of(&scene.character.name);
         // The lists of crisis phrases are used here only to recognise a text's language.
         let phrases = &scene.world.crisis_phrases;
         let reply_language =
@@ -277,7 +277,7 @@ impl TellingScene {
         if fact.is_secret() || !roll.chance(self.gossip_chance) {
             return None;
         }
-        let friends = &self.me.friends;
+        let friends = &self.character.friends;
         let candidates: Vec<_> = self
             .world
             .public_cast()

@@ -4,7 +4,7 @@ use super::acting::{ActionOffer, RuleOutcome};
 use super::asking::Inquiry;
 use super::mind::{FactMind, KnownFact};
 use super::mystery::{Interview, SuspectAnswer};
-use super::outcome::PlotOutlook;
+use super::outcome::PromptedFacts;
 use parlor_model::FactId;
 use parlor_model::generation::client::ToolCall;
 use parlor_model::talks::plot::CastCircle;
@@ -39,7 +39,7 @@ pub struct PlotTurn<'a> {
 impl PlotTurn<'_> {
     /// Adds facts and actions to the prompt, together with what a script is to say and do. Returns what is needed to
     /// work out afterwards what the answer has told.
-    pub fn add_to(self, prompt: &mut Prompt) -> PlotOutlook {
+    pub fn add_to(self, prompt: &mut Prompt) -> PromptedFacts {
         let mind = self.mind;
         let heard_text = prompt.line_to_answer().map_or("", |line| &line.text);
         let subject = self.event.unwrap_or(heard_text);
@@ -139,7 +139,7 @@ impl PlotTurn<'_> {
                     .own_book()
                     .is_some_and(|book| book.get(known.fact.id).is_some())
         });
-        PlotOutlook {
+        PromptedFacts {
             has_own_facts,
             known_facts,
             asked: asked_id,
@@ -156,7 +156,7 @@ impl PlotTurn<'_> {
         let asker = self.mind.listeners.first();
         asker.map_or_else(PromptValues::default, |asker| PromptValues {
             player: asker.name.clone(),
-            known: plot.values_known_to(self.mind.me, &asker.values),
+            known: plot.values_known_to(self.mind.character, &asker.values),
             all: asker.values.clone(),
             rules: plot.values.clone(),
         })
@@ -181,7 +181,7 @@ impl PlotTurn<'_> {
 
         let mut fresh: Vec<_> = narrated.by_ref().take(FRESH_MAX).collect();
         fresh.extend(own_deeds.by_ref().take(FRESH_MAX));
-        let cue = RecallCue::new(heard, std::slice::from_ref(&self.mind.me.name));
+        let cue = RecallCue::new(heard, std::slice::from_ref(&self.mind.character.name));
         let mut known_facts = self.mind.select_for_prompt(witnessed, &cue, fresh);
         known_facts.extend(narrated.chain(own_deeds));
         known_facts
@@ -192,7 +192,7 @@ impl PlotTurn<'_> {
         let [asker] = self.mind.listeners else {
             return None;
         };
-        let speaker_slug = Some(&self.mind.me.slug);
+        let speaker_slug = Some(&self.mind.character.slug);
         self.mind
             .known_to_asker()
             .find(|fact| {
@@ -241,7 +241,7 @@ fn answer_to<'a>(
     let mind = interview.mind;
     // The dialect answers the questions that the author has written answers to, unless the same words also belong to the
     // mystery or ask for a fact.
-    if mind.world.authored_question(said, mind.me).is_some() {
+    if mind.world.authored_question(said, mind.character).is_some() {
         let quotes_mystery = mind.world.own_words(said) != said;
         if !quotes_mystery && !inquiry.is_phrase_of(interview.witnessed) {
             return None;

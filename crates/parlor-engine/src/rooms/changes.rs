@@ -63,8 +63,8 @@ impl RoomRules {
             .turns
             .retain(|turn| turn.rewrites != Some(line.id) || turn.task != ChatTask::Continue);
         if edit.takes_back() {
-            // Retracted words are neither rewritten nor passed on as gossip. They are still answered, unless the line is
-            // deleted.
+            // Retracted words are neither rewritten nor passed on as gossip. They are still answered, unless the line
+            // is deleted.
             state.turns.retain(|turn| {
                 let still_answers = turn.kind != RoomTurnKind::Gossip && !edited.changes.deleted;
                 turn.rewrites != Some(line.id) && (turn.cause != line.id || still_answers)

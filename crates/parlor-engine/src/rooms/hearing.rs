@@ -10,7 +10,7 @@ use parlor_world::prompt::HearingMark;
 /// Those for whom a prompt is built.
 #[derive(Debug, Clone, Copy)]
 pub struct Hearers<'a> {
-    pub room: &'a Talk,
+    pub talk: &'a Talk,
     pub seats: &'a [SeatNumber],
 }
 
@@ -33,13 +33,13 @@ impl Hearers<'_> {
     /// Returns how private a line is. An answer is as private as the most private line in its prompt, until the
     /// room's owner shares it.
     pub fn privacy(self, line: &TalkLine) -> Privacy {
-        if line.whisper || self.room.is_from_chat(line) || line.crisis_care().is_some() {
+        if line.whisper || self.talk.is_from_chat(line) || line.crisis_care().is_some() {
             return Privacy::Confided;
         }
 
         let is_answer =
             line.role == SpeakerRole::Ai && line.account.is_some() && line.passes_on.is_none();
-        if is_answer && !self.room.has_shared(line) {
+        if is_answer && !self.talk.has_shared(line) {
             line.drawn_from
         } else {
             Privacy::Open
@@ -58,13 +58,13 @@ impl Hearers<'_> {
     pub fn is_withheld_until_shared(self, line: &TalkLine) -> bool {
         let is_never_shared = line.whisper
             || line.crisis_care().is_some()
-            || (self.room.state.options.shares_story && self.room.is_from_chat(line));
+            || (self.talk.state.options.shares_story && self.talk.is_from_chat(line));
         !is_never_shared && !self.may_hear(line)
     }
 
     pub fn is_missed_by_a_person(self, line: &TalkLine) -> bool {
         self.who_missed(line)
-            .any(|seat| self.room.member(seat).is_some_and(TalkMember::is_person))
+            .any(|seat| self.talk.member(seat).is_some_and(TalkMember::is_person))
     }
 
     /// Describes to whom a line was whispered and who missed it. Returns `None` if all the hearers heard it aloud.
@@ -75,9 +75,9 @@ impl Hearers<'_> {
         }
         let whispered_to: &[SeatNumber] = if line.whisper { &line.to } else { &[] };
         Some(HearingMark {
-            whispered_to: self.room.names_of(whispered_to),
+            whispered_to: self.talk.names_of(whispered_to),
             is_secret: line.whisper && !missed.is_empty(),
-            missed_by: self.room.names_of(&missed),
+            missed_by: self.talk.names_of(&missed),
         })
     }
 

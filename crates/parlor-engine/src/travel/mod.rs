@@ -224,7 +224,8 @@ impl Stop<'_> {
         let Some((departure, mut incident, by)) = departure else {
             return effects;
         };
-        // The group's deck, which records the written lines that it has used, travels on unless the incident has a new one.
+        // The group's deck, which records the written lines that it has used, travels on unless the incident has a new
+        // one.
         incident.deck = incident.deck.or_else(|| arrival.incident.deck.clone());
 
         let travellers: Vec<_> = departure

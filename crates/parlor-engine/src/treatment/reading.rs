@@ -78,8 +78,8 @@ impl LineReading {
             }
         }
 
-        // A language's findings are not aimed at the listener if the line turns to somebody else in that language, or only
-        // reports what was said.
+        // A language's findings are not aimed at the listener if the line turns to somebody else in that language, or
+        // only reports what was said.
         let mut matched_languages = 0;
         let mut addressing_others = 0;
         for finding in &findings {

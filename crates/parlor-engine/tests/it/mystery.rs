@@ -3,7 +3,7 @@
 use chrono::{DateTime, TimeDelta};
 use parlor_check::load;
 use parlor_engine::plot::{
-    FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener, PlotOutlook, PlotTurn,
+    FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener, PlotTurn, PromptedFacts,
     TellingScene,
 };
 use parlor_model::files::file_problem::FileProblems;
@@ -98,7 +98,7 @@ impl Player {
         self.turn(who, said).0
     }
 
-    fn turn(&mut self, who: &str, said: &str) -> (PromptPlot, PlotOutlook, TellingScene) {
+    fn turn(&mut self, who: &str, said: &str) -> (PromptPlot, PromptedFacts, TellingScene) {
         let world = self.world.clone();
         let me = world.find_character(who).unwrap();
         let dice = Dice::new(1, Uuid::nil());
@@ -114,7 +114,7 @@ impl Player {
             mind: FactMind {
                 world: &world,
                 posted: &FactBook::default(),
-                me,
+                character: me,
                 listeners: &people,
             },
             said: Some(said),
@@ -123,7 +123,7 @@ impl Player {
             narration: &[],
             deeds: &[],
         };
-        let outlook = turn.add_to(&mut prompt);
+        let prompted_facts = turn.add_to(&mut prompt);
         let plot = *prompt.plot.unwrap();
         let words = plot.scripted_words.clone().unwrap_or_default();
         self.hear(&me.name, &words);
@@ -133,13 +133,17 @@ impl Player {
             world: world.clone(),
             talk: ConversationId(Uuid::nil()),
             turn: MessageId(Uuid::from_u128(count as u128)),
-            me: me.clone(),
+            character: me.clone(),
             characters: vec![(1, me.clone())],
             people,
             gossip_chance: 0.0,
             dice,
         };
-        let marks = outlook.outcome(&scene, &Utterance::new(&words), &outlook.recited(&words));
+        let marks = prompted_facts.outcome(
+            &scene,
+            &Utterance::new(&words),
+            &prompted_facts.recited(&words),
+        );
         let at = DateTime::UNIX_EPOCH + TimeDelta::seconds(count as i64);
         self.lines.push(CaseLine {
             talk: scene.talk,
@@ -150,7 +154,7 @@ impl Player {
                 ..TalkLine::narration(scene.turn, words, at)
             },
         });
-        (plot, outlook, scene)
+        (plot, prompted_facts, scene)
     }
 
     fn answer(&mut self, who: &str, said: &str) -> String {
@@ -165,7 +169,7 @@ impl Player {
         let mind = FactMind {
             world: &self.world,
             posted: &FactBook::default(),
-            me: self.world.find_character(who).unwrap(),
+            character: self.world.find_character(who).unwrap(),
             listeners: &[self.listener()],
         };
         OpenTopics { mind }.list(0)
@@ -224,9 +228,9 @@ fn a_general_question_is_not_taken_for_a_note_that_shares_its_words() {
 
 #[test]
 fn a_model_is_asked_about_the_fact_of_a_topic_whatever_its_answer_says() {
-    let (_, outlook, scene) = Player::new("").turn("ben", "What about the glove?");
-    let candidates = outlook.maybe_told(&scene, "Her ladyship's mitten lay outside.");
-    assert_eq!(candidates[0].id, outlook.owed().unwrap().0.id);
+    let (_, prompted_facts, scene) = Player::new("").turn("ben", "What about the glove?");
+    let candidates = prompted_facts.maybe_told(&scene, "Her ladyship's mitten lay outside.");
+    assert_eq!(candidates[0].id, prompted_facts.owed().unwrap().0.id);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use chrono::DateTime;
 use parlor_check::load;
 use parlor_engine::plot::{
-    FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
+    FactMind, PlayerCase, PlotListener, PlotTurn, PromptedFacts, TellingScene,
 };
 use parlor_model::files::file_problem::FileProblems;
 use parlor_model::talks::care::SaidBy;
@@ -68,7 +68,7 @@ fn ask(
     who: &str,
     said: &str,
     listeners: &[PlotListener],
-) -> (PromptPlot, PlotOutlook) {
+) -> (PromptPlot, PromptedFacts) {
     ask_after(&FactBook::default(), world, who, said, listeners)
 }
 
@@ -78,15 +78,15 @@ fn ask_after(
     who: &str,
     said: &str,
     listeners: &[PlotListener],
-) -> (PromptPlot, PlotOutlook) {
+) -> (PromptPlot, PromptedFacts) {
     let mut prompt = prompt(world, who, said);
     let mind = FactMind {
         world,
         posted,
-        me: world.find_character(who).unwrap(),
+        character: world.find_character(who).unwrap(),
         listeners,
     };
-    let outlook = PlotTurn {
+    let prompted_facts = PlotTurn {
         mind,
         said: Some(said),
         event: None,
@@ -95,7 +95,7 @@ fn ask_after(
         deeds: &[],
     }
     .add_to(&mut prompt);
-    (*prompt.plot.unwrap(), outlook)
+    (*prompt.plot.unwrap(), prompted_facts)
 }
 
 /// A listener who has received this answer from Aino, who gossips whenever she may. If there are facts to confirm, her
@@ -108,14 +108,14 @@ fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
         talk,
         turn: MessageId(Uuid::nil()),
         characters: vec![(1, me.clone())],
-        me,
+        character: me,
         people: vec![trusted(0.9)],
         gossip_chance: 1.0,
         dice: Dice::new(1, Uuid::nil()),
     };
-    let (_, outlook) = ask(world, "aino", question, &scene.people);
-    let told = outlook.maybe_told(&scene, answer);
-    let plot = outlook.outcome(&scene, &Utterance::new(answer), &told[..told.len().min(1)]);
+    let (_, prompted_facts) = ask(world, "aino", question, &scene.people);
+    let told = prompted_facts.maybe_told(&scene, answer);
+    let plot = prompted_facts.outcome(&scene, &Utterance::new(answer), &told[..told.len().min(1)]);
     let line = TalkLine {
         audience: vec![1, 2],
         changes: LineChanges::of_plot(plot),

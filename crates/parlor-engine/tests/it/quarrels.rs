@@ -202,7 +202,7 @@ fn turns_after(
     let mut turns = Vec::new();
     while let Some(envelope) = stage.queue.pop_front() {
         let mut scene = stage.scene(&envelope).unwrap();
-        scene.quarrels = book.of(&scene.me.name, id, EVER);
+        scene.quarrels = book.of(&scene.character.name, id, EVER);
         if let Decision::Speak(plan) = stage.engine.decide(&scene)
             && let WordSource::Prompt(prompt) = &plan.lines[0].words
         {

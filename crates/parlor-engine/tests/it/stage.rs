@@ -215,7 +215,7 @@ impl Stage {
         memory.drain(..memory.len().saturating_sub(5));
         Some(Scene {
             envelope: envelope.clone(),
-            me,
+            character: me,
             conversation: Arc::new(conversation),
             heard: heard.map(|m| m.message.clone()),
             memory,

@@ -49,8 +49,8 @@ impl RequestSlots {
         Some(slot)
     }
 
-    /// Counts a request in its caller's queue. Returns its slot, which has no permit yet, and the semaphore from which to get
-    /// one. `None` if the queue is full.
+    /// Counts a request in its caller's queue. Returns its slot, which has no permit yet, and the semaphore from which
+    /// to get one. `None` if the queue is full.
     fn join_queue(self: &Arc<Self>, caller: Uuid) -> Option<(RequestSlot, Arc<Semaphore>)> {
         let mut queues = self.0.lock();
         let queue = queues.entry(caller).or_insert_with(|| CallerQueue {

@@ -68,8 +68,8 @@ fn interfaces() -> Vec<(String, IpAddr)> {
 }
 
 impl SharedAddress {
-    /// The origins at which a server that listens on `listening_on` can be reached, the most likely one first. `interfaces` has
-    /// the name and address of each of the machine's network interfaces.
+    /// The origins at which a server that listens on `listening_on` can be reached, the most likely one first.
+    /// `interfaces` has the name and address of each of the machine's network interfaces.
     fn in_networks(listening_on: SocketAddr, interfaces: Vec<(String, IpAddr)>) -> Self {
         let bound_ip = listening_on.ip();
         let mut addresses: Vec<_> = interfaces

@@ -83,8 +83,8 @@ fn own_life_mode(app: &AppState, world: &World) -> Option<OwnLifeMode> {
     Some(app.models.own_life(world, Duration::ZERO)?.mode)
 }
 
-/// Starts a conversation if one is due and the visitor `may_begin` one, or else picks one to replay. Returns neither if a
-/// conversation is going on already.
+/// Starts a conversation if one is due and the visitor `may_begin` one, or else picks one to replay. Returns neither if
+/// a conversation is going on already.
 async fn start_or_replay(
     app: &AppState,
     world: &World,

@@ -66,7 +66,8 @@ impl RequestProgress {
     }
 }
 
-/// Middleware that answers with a problem if the request's body stalls, or if its handler takes longer than `answer_time_max`.
+/// Middleware that answers with a problem if the request's body stalls, or if its handler takes longer than
+/// `answer_time_max`.
 pub(crate) async fn deadline(
     State(answer_time_max): State<Duration>,
     mut request: Request,

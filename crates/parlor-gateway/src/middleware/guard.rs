@@ -86,7 +86,8 @@ impl HostGuard {
         ))
     }
 
-    /// Fails if the request comes from a page of another site. Without an `Origin`, the browser's `Sec-Fetch-Site` decides.
+    /// Fails if the request comes from a page of another site. Without an `Origin`, the browser's `Sec-Fetch-Site`
+    /// decides.
     fn check_origin(&self, headers: &HeaderMap) -> Result<(), Problem> {
         let is_cross_site = match header_or_placeholder(headers, "origin") {
             Some(origin) if self.origins.allows(origin) => false,

@@ -222,7 +222,8 @@ impl WebhookSender {
         true
     }
 
-    /// Builds, signs and posts one delivery. One that has nothing to send counts as delivered. The error is a text for the log.
+    /// Builds, signs and posts one delivery. One that has nothing to send counts as delivered. The error is a text for
+    /// the log.
     async fn send(
         &self,
         endpoint: &WebhookEndpoint,

@@ -93,7 +93,8 @@ impl WebSocketProxy {
     }
 }
 
-/// Passes a request on to the `chat-ws`. If that accepts the WebSocket, a task then forwards the bytes in both directions.
+/// Passes a request on to the `chat-ws`. If that accepts the WebSocket, a task then forwards the bytes in both
+/// directions.
 async fn proxy_connection(
     State((proxy, limits)): State<(WebSocketProxy, RequestLimits)>,
     mut request: Request,

@@ -14,7 +14,8 @@ pub fn read_uploaded_lorebook(bytes: &[u8]) -> Result<Lorebook, CardError> {
     read_with(bytes, super::read_uploaded_card)
 }
 
-/// Reads a lorebook from JSON that is a series of entries or holds a book, or else from the card that `read_card` finds.
+/// Reads a lorebook from JSON that is a series of entries or holds a book, or else from the card that `read_card`
+/// finds.
 fn read_with(
     bytes: &[u8],
     read_card: fn(&[u8]) -> Result<Card, CardError>,

@@ -226,7 +226,8 @@ impl<R: Read> Sms<R> {
         self.message(people, from, &mms.text, &mms.attributes, skips)
     }
 
-    /// Makes a message in the conversation with `people`, which are sorted indexes of contacts. `None` if it has no text.
+    /// Makes a message in the conversation with `people`, which are sorted indexes of contacts. `None` if it has no
+    /// text.
     fn message(
         &mut self,
         people: Vec<u32>,

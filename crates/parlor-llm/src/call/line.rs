@@ -123,7 +123,7 @@ impl ReplyReader for SpeechReader<'_> {
             is_cut: reply.is_cut,
             marks: LineMarks {
                 is_cut_off: can_be_continued,
-                has_story_gap: chat.is_some_and(|chat| chat.memories.story.has_gap),
+                has_story_gap: chat.is_some_and(|chat| chat.memories.recap.has_gap),
                 history_from: chat.and_then(|chat| chat.memories.history_from),
                 ..LineMarks::default()
             },

@@ -21,8 +21,8 @@ const VALUE_WORDS_MAX: usize = 8;
 const ABOVE_BYTES_MAX: usize = 160;
 
 impl Start<'_> {
-    /// Decides what this text begins with: a copy of one of the prompt's marks, a speaker's label that begins a turn, or
-    /// ordinary text. `Unclear` and `Labelled` mean that more text has to arrive first.
+    /// Decides what this text begins with: a copy of one of the prompt's marks, a speaker's label that begins a turn,
+    /// or ordinary text. `Unclear` and `Labelled` mean that more text has to arrive first.
     pub(super) fn judge(&self, speakers: &Speakers) -> Beginning {
         if let Some(copy) = speakers.marks().judge(self) {
             return copy;
@@ -64,8 +64,8 @@ impl Start<'_> {
         }
     }
 
-    /// Decides whether a label at the start of a row begins a turn (`true`) or a list entry (`false`). `rest` is the text
-    /// after the label, and `above` is the previous row. Returns `None` until enough text has arrived.
+    /// Decides whether a label at the start of a row begins a turn (`true`) or a list entry (`false`). `rest` is the
+    /// text after the label, and `above` is the previous row. Returns `None` until enough text has arrived.
     fn is_turn_of_row(&self, rest: &str, above: &str) -> Option<bool> {
         let mut rows = rest.split_inclusive('\n').filter(|row| !is_blank(row));
         // Nothing follows the label yet.

@@ -27,8 +27,8 @@ pub(super) struct SpeakerTexts {
 }
 
 impl SpeakerTexts {
-    /// Collects the speaker's persona, scenario, author's instructions and examples, with the lore that belongs in each.
-    /// `fitting` is the lore that fits. Entries that belong between the conversation's lines are ignored here.
+    /// Collects the speaker's persona, scenario, author's instructions and examples, with the lore that belongs in
+    /// each. `fitting` is the lore that fits. Entries that belong between the conversation's lines are ignored here.
     pub(super) fn of(prompt: &Prompt, fitting: &[Lore]) -> Self {
         let Some(card) = &prompt.speaker.card else {
             return Self {

@@ -19,7 +19,7 @@ mod note;
 mod outline;
 mod own_life;
 mod personas;
-mod story;
+mod recap;
 mod trimming;
 
 pub(crate) use self::copied::marks_of;
@@ -285,8 +285,8 @@ impl<'a> ChatLayout<'a> {
         (turns, mark)
     }
 
-    /// Appends `line`, which is at `index` in the prompt's memory, to `turns`: as the model's turn if it is the speaker's
-    /// own, and else as the user's. A line that is longer than the whole history may be is cut.
+    /// Appends `line`, which is at `index` in the prompt's memory, to `turns`: as the model's turn if it is the
+    /// speaker's own, and else as the user's. A line that is longer than the whole history may be is cut.
     fn append_line(&mut self, turns: &mut Vec<PromptTurn>, index: usize, line: &PromptLine) {
         let text = head(&line.text, self.budget.history.saturating_sub(TURN_TOKENS));
         self.report.heard_cut |= text.len() < line.text.len();
@@ -332,8 +332,8 @@ impl<'a> ChatLayout<'a> {
         }
 
         let has_earlier = self.prompt.order as usize > self.prompt.memory.len() + 1;
-        let story = &self.chat.memories.story;
-        let beginning = if !story.text.is_empty() && !story.has_gap {
+        let recap = &self.chat.memories.recap;
+        let beginning = if !recap.text.is_empty() && !recap.has_gap {
             "(The latest lines follow.)"
         } else if first == 0 && !(has_earlier && self.chat.in_session) {
             "(The chat begins.)"
@@ -364,7 +364,7 @@ impl<'a> ChatLayout<'a> {
         // The part of the system text that changes least comes first, and is cached by itself.
         let lasting = self.standing_text() + &memories.conversations + &memories.standing;
         mark.lasting_system_bytes = lasting.len();
-        let system = lasting + &memories.summary + &self.story();
+        let system = lasting + &memories.summary + &self.recap();
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
         built.request.cache_mark = Some(mark);
         built.request.is_long = true;

@@ -262,8 +262,8 @@ impl<'a> ModelAttempt<'a> {
         }
     }
 
-    /// Requests the reply from Ollama, reads it into `incoming`, and returns how it has ended. Ollama's streamed replies
-    /// have the same format as whole ones, only with more lines of JSON.
+    /// Requests the reply from Ollama, reads it into `incoming`, and returns how it has ended. Ollama's streamed
+    /// replies have the same format as whole ones, only with more lines of JSON.
     async fn request_from_ollama(
         &mut self,
         mut sink: Option<&mut dyn ReplySink>,

@@ -98,7 +98,8 @@ impl IncomingReply {
         if tokens.output == 0 || facts.stop.is_none() {
             tokens.output = tokens.output.max(spoken + self.thought_tokens);
         }
-        // A reply that is known to have reached its limit has used that many tokens, and what wasn't spoken was reasoning.
+        // A reply that is known to have reached its limit has used that many tokens, and what wasn't spoken was
+        // reasoning.
         if tokens.output < self.reached_limit {
             tokens.output = self.reached_limit;
             tokens.reasoning = self.reached_limit.saturating_sub(spoken);

@@ -116,8 +116,8 @@ impl KnownLines {
         Ok(IndexUpdate::Applied)
     }
 
-    /// Whether the index would be too large after `updates`, whose lines take `read_bytes`. That is never so for an empty
-    /// index, so that the caller's loop ends.
+    /// Whether the index would be too large after `updates`, whose lines take `read_bytes`. That is never so for an
+    /// empty index, so that the caller's loop ends.
     fn would_overflow(&self, updates: &[TalkUpdateNeeded], read_bytes: usize) -> bool {
         // A range from 0 reads a talk again, whose lines then mostly replace themselves.
         let replaced_bytes: usize = updates
@@ -194,8 +194,9 @@ impl KnownLines {
         Ok(ranges)
     }
 
-    /// Adds the stored embeddings of `lines`, each given by its talk and order, to the index. Returns the lines for which
-    /// the store has none. An embedding with other `dimensions` can't be compared, so its line gets an empty list.
+    /// Adds the stored embeddings of `lines`, each given by its talk and order, to the index. Returns the lines for
+    /// which the store has none. An embedding with other `dimensions` can't be compared, so its line gets an empty
+    /// list.
     async fn load_stored_embeddings(
         &mut self,
         store: &dyn PersonMemoryStore,

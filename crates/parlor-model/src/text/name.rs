@@ -73,10 +73,10 @@ impl Slug {
             && !text.contains("--")
     }
 
-    /// The slug of a name in a world file: lower case, with a hyphen for anything but ASCII letters and digits
-    /// (`Marla Quince` → `marla-quince`, `Zoë` → `zo`). Apostrophes are dropped (`O'Brien` → `obrien`). If that leaves
-    /// nothing, the name is transliterated first (`Иван` → `ivan`), and failing that it becomes `name-` and a hash. `None`
-    /// for an ASCII name without letters or digits (`!!`).
+    /// The slug of a name in a world file: lower case, with a hyphen for anything but ASCII letters and digits (`Marla
+    /// Quince` → `marla-quince`, `Zoë` → `zo`). Apostrophes are dropped (`O'Brien` → `obrien`). If that leaves nothing,
+    /// the name is transliterated first (`Иван` → `ivan`), and failing that it becomes `name-` and a hash. `None` for
+    /// an ASCII name without letters or digits (`!!`).
     ///
     /// Addresses and conversations depend on the result, so it must not change; newcomers use [`Slug::candidates`].
     pub fn of_name(name: &str) -> Option<Self> {

@@ -27,12 +27,12 @@ use crate::past_lines::PastLines;
 use crate::personas::PersonaStore;
 use crate::playthroughs::Playthroughs;
 use crate::recall::Recall;
+use crate::recaps::RecapStore;
 use crate::retention::RetentionStore;
 use crate::room_store::RoomStore;
 use crate::session_edits::SessionEdits;
 use crate::sessions::SessionAppends;
 use crate::sessions::Sessions;
-use crate::stories::StoryStore;
 use crate::talks::TalkReader;
 use crate::travel::TravelReports;
 use crate::usage::UsageStore;
@@ -54,7 +54,7 @@ store_views! {
     /// Posted facts, and each player's playthrough.
     PlotStore: FactStore, Playthroughs;
     /// What characters need in order to remember people.
-    PersonMemoryStore: TalkRecords, PlotStore, AccountStore, Memories, Notebooks, PastLines, PersonaStore, StoryStore,
+    PersonMemoryStore: TalkRecords, PlotStore, AccountStore, Memories, Notebooks, PastLines, PersonaStore, RecapStore,
         StoreAdmin;
     /// What people's talks need. They read the characters' own life too, which a person can join.
     TalkStore: PersonMemoryStore, SessionAppends, CareStore, CheckIns, Guests, UsageStore, Companions,

@@ -82,7 +82,7 @@ fn phrase(topic: &str) -> PhraseRequest<'_> {
         mood: Mood::Happy,
         character: "pip",
         topic,
-        me: "Pip",
+        speaker_name: "Pip",
         other: "Tock",
         like: None,
     }

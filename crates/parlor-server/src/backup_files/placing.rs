@@ -116,8 +116,8 @@ impl StagedFiles {
         Ok(notes)
     }
 
-    /// Moves the file of the `present` model out of the way, so that its key is not lost. Returns a note that says where
-    /// the key is now.
+    /// Moves the file of the `present` model out of the way, so that its key is not lost. Returns a note that says
+    /// where the key is now.
     fn set_model_aside(&self, present: &ConnectedModel) -> anyhow::Result<String> {
         let aside = self.data_dir.join(REPLACED_MODEL);
         rename(&ConnectedModel::path(&self.data_dir), &aside)
@@ -243,8 +243,8 @@ fn add_missing(
 
     if merge == DirectoryMerge::ByEntry && from.is_dir() && to.is_dir() {
         for name in names_in(from) {
-            // A directory whose name begins with a dot is merged too. Any other holds one world's files, which must not be
-            // mixed with those of another version.
+            // A directory whose name begins with a dot is merged too. Any other holds one world's files, which must not
+            // be mixed with those of another version.
             let entry_merge = if name.as_encoded_bytes().starts_with(b".") {
                 DirectoryMerge::ByEntry
             } else {

@@ -44,8 +44,8 @@ impl Config {
         Ok(keys)
     }
 
-    /// The addresses that get the key in the provider's own variable, each represented by a model there. Only an address
-    /// that has no key of its own in `keys` can be among them.
+    /// The addresses that get the key in the provider's own variable, each represented by a model there. Only an
+    /// address that has no key of its own in `keys` can be among them.
     fn owners_of_key(&self, provider: Provider, keys: &ProviderKeys) -> Vec<NamedModel> {
         let settings = &self.settings;
         let needs_key =

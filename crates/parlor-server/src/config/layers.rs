@@ -21,8 +21,8 @@ const ALIASES: [(&str, &str); 6] = [
 /// The name of the layer of flags.
 pub(super) const FLAG: &str = "flag";
 
-/// Adds a layer for each variable that stands for a setting. Also returns a warning for each variable that looks like one
-/// of Parlor's but names no setting.
+/// Adds a layer for each variable that stands for a setting. Also returns a warning for each variable that looks like
+/// one of Parlor's but names no setting.
 pub(super) fn merge_variables(
     mut figment: Figment,
     env: &Environment,
@@ -48,7 +48,8 @@ pub(super) fn merge_variables(
     (figment, warnings)
 }
 
-/// Adds the addresses that variables such as `DB_HOST` describe. Each only applies to a setting that nothing else has set.
+/// Adds the addresses that variables such as `DB_HOST` describe. Each only applies to a setting that nothing else has
+/// set.
 pub(super) fn merge_server_variables(mut figment: Figment, env: &Environment) -> Figment {
     for server in SERVERS {
         if let Some(address) = server.address(env)
@@ -102,7 +103,8 @@ impl Layer {
         }
     }
 
-    /// Parses `value` as the type of the setting `key`. `None` if that setting is a text, or if the value doesn't parse.
+    /// Parses `value` as the type of the setting `key`. `None` if that setting is a text, or if the value doesn't
+    /// parse.
     fn parse_as_type_of(key: &str, value: &str) -> Option<Value> {
         match key {
             "seed"

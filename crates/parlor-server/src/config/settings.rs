@@ -66,14 +66,14 @@ pub struct Settings {
     pub llm_frequency_penalty: Option<f64>,
     /// Penalty for tokens already used, -2 to 2. Anthropic has none.
     pub llm_presence_penalty: Option<f64>,
-    /// Further parameters that go to the provider as they are, such as `{ min_p = 0.05 }`. In a variable, write them as a
-    /// JSON object. Experiments don't use them.
+    /// Further parameters that go to the provider as they are, such as `{ min_p = 0.05 }`. In a variable, write them as
+    /// a JSON object. Experiments don't use them.
     pub llm_parameters: Option<serde_json::Map<String, serde_json::Value>>,
     /// The maximum number of tokens in a reply: 16 to 65,536. If it is not set anywhere, it is 1,024. A model whose
     /// reasoning uses them up gets separate room for it.
     pub llm_reply_tokens_max: Option<u32>,
-    /// The maximum number of tokens in a prompt: 1,024 to 1,000,000. If it is not set, a talk with people gets 8,192, or
-    /// as many as its character's card needs. A smaller size that the provider reports still applies.
+    /// The maximum number of tokens in a prompt: 1,024 to 1,000,000. If it is not set, a talk with people gets 8,192,
+    /// or as many as its character's card needs. A smaller size that the provider reports still applies.
     pub llm_context_tokens_max: Option<u32>,
     /// The maximum number of calls per day, in all worlds together. Summaries and embeddings have an extra share.
     pub llm_calls_per_day_max: Option<u64>,
@@ -93,8 +93,8 @@ pub struct Settings {
     /// The maximum number of tokens that memories take in a prompt, in any world. If neither this nor a context size is
     /// set, they take about 3,500.
     pub memory_tokens_max: Option<u32>,
-    /// How many of the latest lines are searched for a lorebook's keys, unless the entry or its world says. If it is not
-    /// set, it is 2.
+    /// How many of the latest lines are searched for a lorebook's keys, unless the entry or its world says. If it is
+    /// not set, it is 2.
     pub lore_scan_depth: Option<u32>,
     /// Whether a client of `/v1` gets a scripted line when the model fails. If not, it gets an error.
     pub v1_fallback: bool,
@@ -103,8 +103,9 @@ pub struct Settings {
     pub data_dir: PathBuf,
     /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
     pub spare_disk: bool,
-    /// How long the worlds' own life is kept, overriding their files: `30d`, `1y` or `keep`. With `world`, the values in
-    /// the files apply again. The store remembers the setting, and a shorter value waits for a day or for `parlor retention
+    /// How long the worlds' own life is kept, overriding their files: `30d`, `1y` or `keep`. With `world`, the values
+    /// in the files apply again. The store remembers the setting, and a shorter value waits for a day or for `parlor
+    /// retention
     /// --confirm`.
     #[schemars(with = "String")]
     pub retention: Option<RetentionSetting>,
@@ -115,8 +116,8 @@ pub struct Settings {
     /// The disk space available to the store, used to estimate when it will be full. Parlor can't
     /// see PostgreSQL's disk.
     pub store_capacity_bytes: Option<u64>,
-    /// How long a server or `migrate` retries each step of its start while a broker or a database is unavailable, and how
-    /// long `watch` waits for a server.
+    /// How long a server or `migrate` retries each step of its start while a broker or a database is unavailable, and
+    /// how long `watch` waits for a server.
     #[schemars(with = "String")]
     pub wait: Pace,
     /// Pause between lines; overrides the worlds' own.
@@ -140,12 +141,13 @@ pub struct Settings {
     pub deliveries: SocketAddr,
     /// The host at which other processes reach `deliveries`. Defaults to that address itself.
     pub deliveries_at: Option<String>,
-    /// The address at which other people reach the server, such as `https://parlor.example.org`. Invitations use it, and
-    /// its host is allowed.
+    /// The address at which other people reach the server, such as `https://parlor.example.org`. Invitations use it,
+    /// and its host is allowed.
     pub public_url: Option<String>,
     /// Host names that requests may use, besides `localhost` and IP addresses; `*` for any.
     pub allowed_hosts: Vec<String>,
-    /// Web pages, as `https://host`, whose scripts may use the OpenAI API, and a player's routes with a token; `*` for every page.
+    /// Web pages, as `https://host`, whose scripts may use the OpenAI API, and a player's routes with a token; `*` for
+    /// every page.
     pub allowed_origins: Vec<String>,
     /// Networks and addresses of proxies trusted to report the client's address, in addition to private ones.
     pub trusted_proxies: Vec<String>,
@@ -211,8 +213,9 @@ pub struct Limits {
     pub tokens_per_person_day: Option<u64>,
     /// The maximum cost of one person's tokens per day, according to `prices`.
     pub cost_per_person_day: Option<f64>,
-    /// The maximum size of all that one account stores, in MiB: its talks, saves, characters, personas and notes. Unless it is
-    /// set, it is 1,024, or twice the quotas for cards and pictures if that is more. Operators have no quota.
+    /// The maximum size of all that one account stores, in MiB: its talks, saves, characters, personas and notes.
+    /// Unless it is set, it is 1,024, or twice the quotas for cards and pictures if that is more. Operators have no
+    /// quota.
     pub storage_mib_per_person: Option<u32>,
     /// The maximum number of characters that one account has in all worlds together. Operators have no quota.
     pub characters_per_person: u32,
@@ -220,11 +223,11 @@ pub struct Limits {
     pub card_mib_per_person: u32,
     /// The maximum size of their pictures, in MiB.
     pub picture_mib_per_person: u32,
-    /// The maximum size of the cards of all accounts in all worlds together, in MiB. Every process holds them in memory. Unless
-    /// it is set, it is 32 times `card_mib_per_person`, and at least 128.
+    /// The maximum size of the cards of all accounts in all worlds together, in MiB. Every process holds them in
+    /// memory. Unless it is set, it is 32 times `card_mib_per_person`, and at least 128.
     pub card_mib_for_everybody: Option<u32>,
-    /// The same for their pictures, which stay in the store. Unless it is set, it is 32 times `picture_mib_per_person`, and
-    /// at least 4,096.
+    /// The same for their pictures, which stay in the store. Unless it is set, it is 32 times `picture_mib_per_person`,
+    /// and at least 4,096.
     pub picture_mib_for_everybody: Option<u32>,
 }
 
@@ -245,13 +248,13 @@ pub struct Tuning {
     /// After a worker dies, the number of seconds until others take over its part of a run of
     /// companions.
     pub run_lease_seconds: NonZeroU32,
-    /// After a gateway dies, the number of seconds until its people count as away from their rooms, and others take over its
-    /// answers. Give all gateways the same value.
+    /// After a gateway dies, the number of seconds until its people count as away from their rooms, and others take
+    /// over its answers. Give all gateways the same value.
     pub room_lease_seconds: NonZeroU32,
     /// After a gateway dies, the number of seconds until its chats are closed. Give all processes the same value.
     pub chat_lease_seconds: NonZeroU32,
-    /// The memory in which a process keeps what it has made from people's data, in MiB: parsed cards, compiled lorebooks,
-    /// recent lines, search indexes and the downloads that are being read.
+    /// The memory in which a process keeps what it has made from people's data, in MiB: parsed cards, compiled
+    /// lorebooks, recent lines, search indexes and the downloads that are being read.
     pub data_cache_mib: NonZeroU32,
 }
 

@@ -83,7 +83,8 @@ impl LiveConnector {
             .map(ProviderKey::new)
             .transpose()
             .map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
-        // At the provider's default address a key from the environment is used, so one that is given here would be ignored.
+        // At the provider's default address a key from the environment is used, so one that is given here would be
+        // ignored.
         if key.is_some()
             && model.is_at_default_address()
             && let Some(variable) = current.keys.origin(model.provider())
@@ -246,8 +247,8 @@ fn parse_model(access: &ProviderAccess, name: &str) -> Result<NamedModel, Connec
     })
 }
 
-/// Whether the embedding model that was chosen on the page doesn't belong to the connected endpoint. It is then dropped.
-/// Otherwise talks that are held with another provider would be sent to the old one if it is connected again.
+/// Whether the embedding model that was chosen on the page doesn't belong to the connected endpoint. It is then
+/// dropped. Otherwise talks that are held with another provider would be sent to the old one if it is connected again.
 fn loses_embedding_model(config: &Config) -> bool {
     let has_chosen_embeddings = config
         .page_embeddings

@@ -53,8 +53,8 @@ impl Server {
         Ok(self.serve_gateway(listener, options, chat))
     }
 
-    /// Starts chat and rooms, and serves the gateway on `listener` and on any port that a started world's trigger names.
-    /// Returns the gateway's services for talks and characters.
+    /// Starts chat and rooms, and serves the gateway on `listener` and on any port that a started world's trigger
+    /// names. Returns the gateway's services for talks and characters.
     fn serve_gateway(
         &self,
         listener: TcpListener,

@@ -216,7 +216,8 @@ impl OpenerState {
             .map_err(|failed| refused(failed.error))?;
         own::check_name(&reading.world, &slug).map_err(BundledWorldError::Refused)?;
 
-        // Unless the server keeps going, the world rests while nobody watches it. A request to open it counts as watching.
+        // Unless the server keeps going, the world rests while nobody watches it. A request to open it counts as
+        // watching.
         let worlds = self.parts.runner.worlds();
         let keeps_going = self
             .parts

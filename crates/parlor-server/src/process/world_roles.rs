@@ -67,8 +67,8 @@ impl WorldRole {
         matches!(self, Self::Characters(_) | Self::Places(_))
     }
 
-    /// The tasks that `world` needs for this role, as one key for each group of tasks. A key holds what the tasks depend on,
-    /// so when it changes, they are replaced.
+    /// The tasks that `world` needs for this role, as one key for each group of tasks. A key holds what the tasks
+    /// depend on, so when it changes, they are replaced.
     pub(super) fn tasks(&self, server: &Server, world: &World) -> anyhow::Result<Vec<TaskKey>> {
         if world.is_placeholder() {
             let is_needed = matches!(self, Self::LocalAnswers(_));

@@ -1,7 +1,7 @@
 //! The prompt behind an answer, as one person may see it.
 
 use parlor_model::{ConversationId, MessageId};
-use parlor_ports::stories::StoryPoint;
+use parlor_ports::recaps::RecapPoint;
 use parlor_world::prompt::PromptPartKind;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,7 +26,7 @@ pub struct PromptView {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ViewedSummary {
-    pub point: StoryPoint,
+    pub point: RecapPoint,
     pub text: String,
 }
 

@@ -82,8 +82,8 @@ pub(crate) fn conversations_query(
     (participant_query(&conditions, values.len()), values)
 }
 
-/// The SQL for all of a filter except its participant, each condition beginning with ` AND`. The parameters are appended
-/// to `values`, and numbered by their position there.
+/// The SQL for all of a filter except its participant, each condition beginning with ` AND`. The parameters are
+/// appended to `values`, and numbered by their position there.
 fn filter_conditions(filter: &ConversationFilter, values: &mut Vec<Value>) -> String {
     let mut conditions = String::new();
     let mut add_condition = |condition: &str, value: Value| {

@@ -220,8 +220,8 @@ impl EraseTask {
         })
     }
 
-    /// Rewrites the file for a request made at `requested_micros`. Returns `None` once that is done. Otherwise it returns
-    /// the outcome of this round: the rewrite is not due yet, has to wait, or is blocked.
+    /// Rewrites the file for a request made at `requested_micros`. Returns `None` once that is done. Otherwise it
+    /// returns the outcome of this round: the rewrite is not due yet, has to wait, or is blocked.
     fn rewrite_if_due(&mut self, requested_micros: i64) -> Result<Option<Erasure>> {
         let bytes = self.conn.one_row(BYTES, [], first::<i64>)?.unsigned_abs();
         let waited_micros = codec::micros(self.clock.now()).saturating_sub(requested_micros);

@@ -55,7 +55,7 @@ impl ChatParts {
             .and_then(|chat| chat.person_name(account_name.as_deref()));
         let request = AnswerRequest {
             world,
-            me: character,
+            character,
             session,
             name,
         };

@@ -211,7 +211,8 @@ impl DispatcherRole {
         lane.count_received(&deliveries);
         let runner = &self.parts.runner;
 
-        // Sort the deliveries. A room's words and rewrites are handled at once, and new lines are stored together below.
+        // Sort the deliveries. A room's words and rewrites are handled at once, and new lines are stored together
+        // below.
         let mut lines = Vec::with_capacity(deliveries.len());
         let mut verdicts = Vec::with_capacity(deliveries.len());
         let mut handled_events = Vec::with_capacity(deliveries.len());

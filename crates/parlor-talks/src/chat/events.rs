@@ -22,7 +22,7 @@ use std::sync::Arc;
 /// Identifies a request to a character: which character, which session, and which person.
 pub(super) struct AnswerRequest<'a> {
     pub(super) world: &'a World,
-    pub(super) me: &'a Character,
+    pub(super) character: &'a Character,
     pub(super) session: ConversationId,
     /// What the character may call the person.
     pub(super) name: Option<&'a str>,
@@ -39,7 +39,7 @@ impl AnswerRequest<'_> {
     ) -> OutboxRow {
         let event = SessionEvent {
             username: self.name.unwrap_or_default().to_owned(),
-            character_id: character_id(&self.world.name, &self.me.slug),
+            character_id: character_id(&self.world.name, &self.character.slug),
             session_id: self.session,
             content,
             message_id: line,
@@ -53,14 +53,14 @@ impl AnswerRequest<'_> {
             id,
             world: self.world.name.clone(),
             conversation: self.session,
-            recipient: self.me.slug.clone(),
+            recipient: self.character.slug.clone(),
             time: at,
             traceparent: SpanContext::of_event(self.session.0, id),
             body: EventBody::Wrote(Box::new(event)),
         };
 
         OutboxRow {
-            inbox: self.world.inbox_of(self.me),
+            inbox: self.world.inbox_of(self.character),
             envelope: Arc::new(envelope),
             due_at: at,
             parked: false,

@@ -49,7 +49,7 @@ impl ChatParts {
 
         let request = AnswerRequest {
             world,
-            me: character,
+            character,
             session: room.id,
             name: None,
         };

@@ -416,7 +416,7 @@ fn answer_request<'a>(
 ) -> Option<AnswerRequest<'a>> {
     Some(AnswerRequest {
         world,
-        me: partner(world, &session.character, session.owner)?,
+        character: partner(world, &session.character, session.owner)?,
         session: session.id,
         name: session.person_name(visitor.name.as_deref()),
     })

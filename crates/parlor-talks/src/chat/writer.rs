@@ -229,7 +229,8 @@ async fn notify(
         }
 
         let holders = cache_lines(&parts, &lines).await;
-        // On a bus that is not durable, the events are sent right here. Otherwise a separate task sends and retries them.
+        // On a bus that is not durable, the events are sent right here. Otherwise a separate task sends and retries
+        // them.
         if parts.runner.outbox_is_the_durability() {
             tokio::join!(
                 parts.relay.send(rows),

@@ -183,7 +183,7 @@ fn heard_talk<'a>(
 
     HeardTalk {
         id: conversation_id(request, person),
-        me: character,
+        character,
         to: person.into(),
         to_seat: PERSON_SEAT,
         present,

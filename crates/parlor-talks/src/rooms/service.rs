@@ -391,8 +391,8 @@ impl RoomHost {
         let latest = store.room_lines(filter).await?;
         let first_of_latest = latest.first().map_or(0, |line| line.order);
 
-        // For the earlier lines, only find the order at which they begin: read backwards, a piece at a time, until `after` or
-        // the limit is reached. The caller gets a filter with which to read them.
+        // For the earlier lines, only find the order at which they begin: read backwards, a piece at a time, until
+        // `after` or the limit is reached. The caller gets a filter with which to read them.
         let mut read_count = latest.len();
         filter.before = first_of_latest;
         loop {

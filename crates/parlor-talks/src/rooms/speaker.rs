@@ -62,8 +62,8 @@ impl RoomHost {
         }
     }
 
-    /// Has a turn's words written, and commits them or drops the turn. A turn that is still in the room afterwards is taken
-    /// again.
+    /// Has a turn's words written, and commits them or drops the turn. A turn that is still in the room afterwards is
+    /// taken again.
     async fn take_turn(&self, local: &LocalRoom, turn: &RoomTurn) -> Result<(), TalkError> {
         let room = local.room()?;
         if self.paused.lock().contains(&room.world) {

@@ -88,7 +88,8 @@ impl RoomHost {
         }
     }
 
-    /// Polls the store forever for changes to the rooms in use. Every `TIDY_EVERY`, it also records who is connected to them.
+    /// Polls the store forever for changes to the rooms in use. Every `TIDY_EVERY`, it also records who is connected to
+    /// them.
     async fn keep_following(self: &Arc<Self>) {
         // Only other servers change a room often. Commands do so rarely.
         let interval = if self.store().is_shared() {

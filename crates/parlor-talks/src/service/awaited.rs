@@ -88,7 +88,8 @@ impl AwaitedAnswer {
         }
     }
 
-    /// Begins to wait for the answer to a chat's line. The lines near it are read first, since the answer may be stored already.
+    /// Begins to wait for the answer to a chat's line. The lines near it are read first, since the answer may be stored
+    /// already.
     async fn in_chat(store: &dyn TalkRecords, talk: &Talk, asked: AskedLine) -> PortResult<Self> {
         let order = asked.line.order;
         let filter = TalkLineFilter {

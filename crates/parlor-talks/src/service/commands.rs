@@ -9,7 +9,7 @@ use parlor_model::{AccountId, ConversationId, MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
-use parlor_ports::stories::StoryPoint;
+use parlor_ports::recaps::RecapPoint;
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::error::{TalkError, TalkResult};
@@ -82,7 +82,8 @@ impl Talks {
             .checked(greeter)?
             .with_checked_date(&current.state.options.dates, last_line_at)?;
 
-        // Setting whether a talk with lines is separate can change what characters remember, so their summaries are voided below.
+        // Setting whether a talk with lines is separate can change what characters remember, so their summaries are
+        // voided below.
         let changes_memories = change.is_separate.is_some() && last_line_at.is_some();
         let changed = match current.kind {
             TalkKind::Room => {
@@ -224,11 +225,11 @@ impl Talks {
         let view = self.prompt_view(account, talk, answer, false).await?;
         let summary = view.summary.ok_or(TalkError::Impossible(why))?;
         // A branch may be using the summary of its source, which stays as it is.
-        let point = StoryPoint {
+        let point = RecapPoint {
             talk: talk.id,
             ..summary.point
         };
-        Ok(self.store.correct_story(point, text).await?)
+        Ok(self.store.correct_recap(point, text).await?)
     }
 
     /// What a character remembers of a person when the two are alone, from all their talks.

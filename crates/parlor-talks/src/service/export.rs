@@ -4,8 +4,8 @@ use crate::{TalkRef, Talks};
 use parlor_model::talks::talk::{NamedTalkLine, Talk};
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
+use parlor_ports::recaps::{RecapStore, StoredRecap};
 use parlor_ports::room_store::TalkLineFilter;
-use parlor_ports::stories::{StoredSummary, StoryStore};
 use parlor_ports::talks::{TalkSelection, for_each_talk};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -151,8 +151,8 @@ impl TalkExportLines {
 
 impl OwnedTalk {
     /// The summaries that its owner may read. Among several people, a model's may cover lines that the owner didn't hear.
-    pub async fn summaries(self, store: &dyn StoryStore) -> PortResult<Vec<StoredSummary>> {
-        let mut summaries = store.story_summaries(self.id).await?;
+    pub async fn summaries(self, store: &dyn RecapStore) -> PortResult<Vec<StoredRecap>> {
+        let mut summaries = store.recaps(self.id).await?;
         summaries.retain(|summary| summary.is_corrected || !self.has_had_others);
         Ok(summaries)
     }

@@ -162,7 +162,7 @@ fn open_topics(
         let mind = FactMind {
             world,
             posted: &no_posted_facts,
-            me: suspect,
+            character: suspect,
             listeners: std::slice::from_ref(&player),
         };
         topics.push((suspect.slug.clone(), OpenTopics { mind }.list(lines_said)));

@@ -286,8 +286,8 @@ impl<'a> RoomPlanner<'a> {
         Ok(Some(companions.unwrap_or_default()))
     }
 
-    /// Plans a room in which the person joins a conversation. It begins with the conversation's latest lines, up to the order
-    /// `through` if that is given.
+    /// Plans a room in which the person joins a conversation. It begins with the conversation's latest lines, up to the
+    /// order `through` if that is given.
     async fn at_conversation(
         &self,
         conversation: Conversation,

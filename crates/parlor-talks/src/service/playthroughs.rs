@@ -55,7 +55,8 @@ impl Talks {
         given: GivenFact<'_>,
     ) -> TalkResult<PlaythroughFact> {
         let text = given.text.map(Self::fact_text).transpose()?;
-        // A fact that is given only by its text is the world's fact with that text, or else gets an id derived from the text.
+        // A fact that is given only by its text is the world's fact with that text, or else gets an id derived from the
+        // text.
         let id = match (given.id, &text) {
             (Some(id), _) => world.plot.fact_id(&world.name, id),
             (None, Some(text)) => match world.plot.facts.all().find(|fact| fact.text == *text) {

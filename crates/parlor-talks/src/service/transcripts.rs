@@ -203,8 +203,8 @@ impl Talks {
         .await
     }
 
-    /// The characters of the room that an import becomes: the chosen `members`, or else the speakers of a group chat. `None`
-    /// for a chat with the partner alone.
+    /// The characters of the room that an import becomes: the chosen `members`, or else the speakers of a group chat.
+    /// `None` for a chat with the partner alone.
     async fn imported_cast(
         &self,
         owner: &Visitor,

@@ -58,7 +58,8 @@ impl Talks {
         replacement: &str,
         talks: &[Talk],
     ) -> TalkResult<()> {
-        // For each pair of a person and a character, the talks in which they met the persona, and since when it was played there.
+        // For each pair of a person and a character, the talks in which they met the persona, and since when it was
+        // played there.
         let mut meetings: HashMap<_, Vec<_>> = HashMap::new();
         for talk in talks {
             if let Some(since) = talk.played_since(persona.owner, persona.id) {

@@ -128,7 +128,8 @@ impl WitnessedLines {
         // The history is whole if it reaches back to the talk's first line.
         let is_whole = after == 0 && first_order == 1;
 
-        // Keep the lines that the speaker remembers and the listeners may hear. Gossip is left out, and `last` is added below.
+        // Keep the lines that the speaker remembers and the listeners may hear. Gossip is left out, and `last` is added
+        // below.
         let hearers = context.hearers();
         let omits_private_lines = lines.iter().any(|line| {
             line.passes_on.is_none()
@@ -150,17 +151,17 @@ impl WitnessedLines {
         let reads_the_past = span.has_model
             || last
                 .as_ref()
-                .is_some_and(|line| needs_memories(runtime, &context.me, &line.text));
+                .is_some_and(|line| needs_memories(runtime, &context.character, &line.text));
         let people = context
-            .room
+            .talk
             .members
             .iter()
             .filter_map(|member| member.account)
             .filter(|person| reads_the_past || Some(*person) != asker);
-        let world = &context.room.world;
+        let world = &context.talk.world;
         let store = &**parts.store();
         let (forgetting, playthrough) = tokio::try_join!(
-            Forgetting::load(store, world, &context.me.slug, people.collect()),
+            Forgetting::load(store, world, &context.character.slug, people.collect()),
             parts.process.facts.playthrough(world, asker, store),
         )?;
 

@@ -129,8 +129,8 @@ impl StorageQuota {
         }
     }
 
-    /// Whether the disk keeps its reserve after `bytes` more. A recent yes is reused for small writes, and a disk whose free space
-    /// is unknown always has space.
+    /// Whether the disk keeps its reserve after `bytes` more. A recent yes is reused for small writes, and a disk whose
+    /// free space is unknown always has space.
     async fn disk_has_space(&self, bytes: u64) -> PortResult<bool> {
         match *self.disk.lock() {
             DiskState::Invisible => return Ok(true),

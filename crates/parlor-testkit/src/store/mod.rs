@@ -39,13 +39,13 @@ mod past_lines;
 mod playthroughs;
 mod presence;
 mod recall;
+mod recaps;
 mod relief;
 mod reservations;
 mod room_memory;
 mod rooms;
 mod sessions;
 mod shared;
-mod stories;
 mod talks;
 mod travel;
 mod usage;
@@ -79,13 +79,13 @@ pub use past_lines::*;
 pub use playthroughs::*;
 pub use presence::*;
 pub use recall::*;
+pub use recaps::*;
 pub use relief::*;
 pub use reservations::*;
 pub use room_memory::*;
 pub use rooms::*;
 pub use sessions::*;
 pub use shared::*;
-pub use stories::*;
 pub use talks::*;
 pub use travel::*;
 pub use usage::*;
@@ -230,8 +230,8 @@ macro_rules! store_conformance {
             long_lines_of_a_chat_can_be_measured_and_read_in_pieces
             a_later_line_in_another_chat_with_the_character_is_found
             embeddings_go_with_the_lines_of_a_room
-            summaries_of_a_story_go_with_the_lines_of_a_chat
-            summaries_of_a_story_go_with_the_lines_of_a_room
+            recaps_go_with_the_lines_of_a_chat
+            recaps_go_with_the_lines_of_a_room
             the_latest_outline_of_each_world_is_kept
             talks_and_saves_are_counted_by_world_and_character
             those_who_have_companions_are_counted

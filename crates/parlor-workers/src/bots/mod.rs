@@ -193,8 +193,8 @@ impl BotsRole {
         }
     }
 
-    /// Runs a round on every tick until cancelled, while the lease is renewed in the background. After a retryable error
-    /// it backs off, and any other error ends it.
+    /// Runs a round on every tick until cancelled, while the lease is renewed in the background. After a retryable
+    /// error it backs off, and any other error ends it.
     async fn run_rounds(&mut self, cancel: &CancellationToken) -> PortResult<()> {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);

@@ -95,8 +95,8 @@ impl Producer {
             .map(AsRef::as_ref)
     }
 
-    /// Asks `author` for the words of one conversation, and replaces its drafts. A line for which the reply has no words
-    /// keeps its draft.
+    /// Asks `author` for the words of one conversation, and replaces its drafts. A line for which the reply has no
+    /// words keeps its draft.
     async fn rewrite(
         &self,
         author: &Arc<dyn DecisionModel>,

@@ -89,7 +89,7 @@ impl Wording {
                 },
                 character: companion.character.as_str(),
                 topic: &conversation.topic,
-                me: &companion.name,
+                speaker_name: &companion.name,
                 other: &other.name,
                 like: likes.and_then(|likes| roll.pick(likes)).map(String::as_str),
             };

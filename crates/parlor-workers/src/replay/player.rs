@@ -184,7 +184,8 @@ impl<'a> Player<'a> {
                 ChangeKind::Said(said) => {
                     let has_all_words = self.say(runner, clock, &said.message).await?;
                     if !has_all_words {
-                        // Words may be missing only from the last step, which a killed process may have left incomplete.
+                        // Words may be missing only from the last step, which a killed process may have left
+                        // incomplete.
                         if self.nothing_comes_after(index) {
                             return Ok(());
                         }

@@ -48,8 +48,9 @@ impl RetentionPolicy {
         self.update(store, worlds, now, self.setting).await
     }
 
-    /// Applies this process's requests to the stored state, and returns the new state. It starts over if another process
-    /// changes the state meanwhile. `for_other_worlds` is a setting for the stored worlds that are not among `worlds`.
+    /// Applies this process's requests to the stored state, and returns the new state. It starts over if another
+    /// process changes the state meanwhile. `for_other_worlds` is a setting for the stored worlds that are not among
+    /// `worlds`.
     async fn update(
         &self,
         store: &dyn ExpiryStore,

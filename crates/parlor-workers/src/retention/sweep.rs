@@ -118,7 +118,8 @@ impl<'a> RetentionSweep<'a> {
         Ok(())
     }
 
-    /// Deletes the rooms that have been idle since the cutoff, page by page, unless somebody is still connected to them.
+    /// Deletes the rooms that have been idle since the cutoff, page by page, unless somebody is still connected to
+    /// them.
     async fn expire_rooms(&mut self) -> PortResult<()> {
         let mut after = Uuid::nil();
         while self.may_continue().await? {

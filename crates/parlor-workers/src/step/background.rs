@@ -6,7 +6,8 @@ use parlor_engine::background::{WITNESSED_LINES_MAX, background_of};
 use parlor_runtime::witnessed;
 
 impl StepRunner {
-    /// Adds what the speaker has witnessed to each prompt of the step, if a language model ("slow" dialect) is to speak.
+    /// Adds what the speaker has witnessed to each prompt of the step, if a language model ("slow" dialect) is to
+    /// speak.
     pub(super) async fn add_background(&self, step: &mut DecidedStep) {
         let runtime = &step.running.runtime;
         let scene = &step.scene;
@@ -20,7 +21,7 @@ impl StepRunner {
         let current = Some(scene.conversation.id);
         let witnessed = self
             .retry_forever("witnessed", || {
-                witnessed::lines(store, world, &scene.me, current, WITNESSED_LINES_MAX)
+                witnessed::lines(store, world, &scene.character, current, WITNESSED_LINES_MAX)
             })
             .await;
 

@@ -200,7 +200,7 @@ impl StepRunner {
             memory: draft.memory(&character, heard)?,
             shows_feelings: draft.running.runtime.shows_feelings(&character),
             envelope: envelope.clone(),
-            me: character,
+            character,
             conversation: draft.conversation.clone(),
             heard: Some(heard.clone()),
             recalled: Vec::new(),
@@ -254,7 +254,7 @@ impl<'a> Draft<'a> {
         let can_chain = reach.steps_max > 1
             && scene.pace.unwrap_or(engine.pace()).is_zero()
             && scene.conversation.participants.len() == 2
-            && scene.conversation.has_participant(&scene.me.name)
+            && scene.conversation.has_participant(&scene.character.name)
             && engine.world().memory.recall == 0
             && first.spans.is_none()
             && first.spoken.is_ok()
@@ -267,9 +267,9 @@ impl<'a> Draft<'a> {
             pace: scene.pace,
             loaded_memory: scene.memory.clone(),
             is_memory_complete: scene.conversation.line_count() == 0
-                || scene.memory.len() < running.runtime.window_of(&scene.me) as usize,
+                || scene.memory.len() < running.runtime.window_of(&scene.character) as usize,
             added: Vec::new(),
-            local: vec![scene.me.clone()],
+            local: vec![scene.character.clone()],
         })
     }
 

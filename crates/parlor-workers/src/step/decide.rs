@@ -19,7 +19,8 @@ impl StepRunner {
     /// Decides what an event leads to. `Continue` holds lines whose words can be found at once. `Break` means that the
     /// step is over, needs only a commit, or is deferred because a language model has to speak.
     ///
-    /// `record` is the event's scene as the store has it. `supplied_words` come from a bot whose program runs elsewhere.
+    /// `record` is the event's scene as the store has it. `supplied_words` come from a bot whose program runs
+    /// elsewhere.
     pub(super) async fn decide(
         &self,
         event: &Arc<Envelope>,
@@ -50,7 +51,7 @@ impl StepRunner {
         recalled.retain(|line| world.may_remember(character, line));
         let mut scene = Scene {
             envelope: event.original_event(),
-            me: character.clone(),
+            character: character.clone(),
             conversation: record.conversation,
             heard: record.message,
             memory: record.memory,

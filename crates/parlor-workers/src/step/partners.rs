@@ -80,13 +80,13 @@ impl StepRunner {
                 self.store().conversations(&filter, None, LATEST_READ)
             })
             .await;
-        partners_among(&latest.items, &scene.conversation, &scene.me.name)
+        partners_among(&latest.items, &scene.conversation, &scene.character.name)
     }
 }
 
-/// Those with whom `speaker_name` talks in the conversations that have the same root as `current`. Other conversations don't count, or a
-/// small cast with many conversations at once would never gossip. Closed ones do count, because all threads of a root end with the
-/// same exchange, one after the other.
+/// Those with whom `speaker_name` talks in the conversations that have the same root as `current`. Other conversations
+/// don't count, or a small cast with many conversations at once would never gossip. Closed ones do count, because all
+/// threads of a root end with the same exchange, one after the other.
 fn partners_among(
     latest: &[Conversation],
     current: &Conversation,

@@ -36,14 +36,16 @@ impl StepRunner {
         let trace_id = delivered.trace_id().simple();
         let conversation = delivered.conversation;
         if tries == 0 {
-            tracing::warn!(character = %scene.me.slug, %event, %conversation, %trace_id, %error,
+            tracing::warn!(character = %scene.character.slug, %event, %conversation, %trace_id, %error,
                 "no words found yet; the line waits");
         } else {
-            tracing::debug!(character = %scene.me.slug, %event, %conversation, %trace_id, tries,
+            tracing::debug!(character = %scene.character.slug, %event, %conversation, %trace_id, tries,
                 %error, "still no words found");
         }
 
-        let inbox = engine.world().inbox_in(&scene.conversation, &scene.me);
+        let inbox = engine
+            .world()
+            .inbox_in(&scene.conversation, &scene.character);
         self.retry_later(delivered, inbox, tries.saturating_add(1), wait)
     }
 

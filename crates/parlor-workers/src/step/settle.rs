@@ -14,7 +14,7 @@ impl StepRunner {
         let world = running.runtime.engine.world();
         let mut spans = StepSpans::of(
             delivered,
-            || world.inbox_in(&scene.conversation, &scene.me),
+            || world.inbox_in(&scene.conversation, &scene.character),
             &lines.timer,
         );
         let line_spans = spans.as_ref().map(|spans| spans.line_spans());

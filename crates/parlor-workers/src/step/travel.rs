@@ -129,8 +129,8 @@ impl StepRunner {
     }
 
     /// Makes one attempt at these arrivals: loads the place, decides each, and commits them together. `attempts` counts
-    /// from 1. Returns a result for each arrival, in order. It is `None` for an arrival that must be retried, because it
-    /// lost a race or the cached place was not enough.
+    /// from 1. Returns a result for each arrival, in order. It is `None` for an arrival that must be retried, because
+    /// it lost a race or the cached place was not enough.
     async fn attempt(
         &self,
         place_key: &PlaceKey,
@@ -210,7 +210,8 @@ impl StepRunner {
     }
 
     /// Loads the arrivals at a place, and brings `cached` up to date. On the first attempt in a world without a model,
-    /// the moves' own data is enough, and the place is only reloaded occasionally. Otherwise all is read from the store.
+    /// the moves' own data is enough, and the place is only reloaded occasionally. Otherwise all is read from the
+    /// store.
     async fn load_place(
         &self,
         cached: &mut CachedPlace,

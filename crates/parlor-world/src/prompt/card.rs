@@ -173,7 +173,7 @@ fn active_entries<'b>(
     let context = LoreContext {
         lines: &lines,
         speakers: &speakers,
-        me: &prompt.speaker.name,
+        character_name: &prompt.speaker.name,
         topic: prompt.topic.as_deref().unwrap_or_default(),
         sources: [
             &macros.persona,

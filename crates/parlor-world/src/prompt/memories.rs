@@ -28,7 +28,7 @@ pub struct RecalledLine {
 
 /// A summary of the lines of the current talk that no longer fit into the prompt.
 #[derive(Debug, Clone, Default)]
-pub struct PromptStory {
+pub struct PromptRecap {
     /// Empty if there is none.
     pub text: String,
     /// True if it doesn't cover all of those lines.
@@ -59,7 +59,7 @@ pub struct PromptMemories {
     pub other_characters: Vec<Name>,
     /// True if the person has played personas, so that the summary and the notebook may be about several people.
     pub has_personas: bool,
-    pub story: PromptStory,
+    pub recap: PromptRecap,
     /// Everything that may be recalled, the latest first; empty if that is far too much.
     pub all_lines: Vec<RecalledLine>,
     /// The lines that are recalled regardless of what is being said, most important first. They stay the same from line

@@ -5,7 +5,7 @@ mod memories;
 mod outline;
 mod plot;
 
-pub use memories::{PromptMemories, PromptStory, RecalledLine};
+pub use memories::{PromptMemories, PromptRecap, RecalledLine};
 pub use outline::{PromptOutline, PromptPart, PromptPartKind};
 pub use plot::{PromptFact, PromptFactKind, PromptPlot, PromptReaction, PromptValues};
 

@@ -202,8 +202,8 @@ fn lock_for_restore(config: &Config, args: &RestoreArgs) -> anyhow::Result<Optio
     })
 }
 
-/// Loads the worlds for which the store has data, from their files or else as bundled worlds. One that can't be loaded is
-/// skipped; `report_other_worlds` mentions its active conversations.
+/// Loads the worlds for which the store has data, from their files or else as bundled worlds. One that can't be loaded
+/// is skipped; `report_other_worlds` mentions its active conversations.
 async fn load_stored_worlds(
     store: &dyn Store,
     data_dir: &Path,

@@ -475,7 +475,8 @@ async fn bus_findings(
     findings
 }
 
-/// The findings about the built-in bus. It keeps its dead letters in the store, and only those can be checked from here.
+/// The findings about the built-in bus. It keeps its dead letters in the store, and only those can be checked from
+/// here.
 async fn embedded_bus_findings(
     bus: &dyn Bus,
     store: &dyn Store,

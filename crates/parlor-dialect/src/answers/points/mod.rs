@@ -92,8 +92,8 @@ pub(super) struct HeardLine<'a> {
 }
 
 impl<'a> HeardLine<'a> {
-    /// Reads the latest line of `person`, along with all that they have told so far. `None` if the prompt has no line of
-    /// theirs.
+    /// Reads the latest line of `person`, along with all that they have told so far. `None` if the prompt has no line
+    /// of theirs.
     pub(super) fn of(book: &'a AnswerBook, prompt: &'a Prompt, person: &Name) -> Option<Self> {
         let line = prompt.memory.iter().rfind(|line| line.from == *person)?;
         let mut heard = Self::alone(book, prompt, line);

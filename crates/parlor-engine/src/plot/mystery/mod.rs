@@ -83,8 +83,8 @@ pub(super) struct Interview<'a, 'b> {
 }
 
 impl<'a> Interview<'a, '_> {
-    /// Chooses the suspect's answer to a player's line, trying the least ambiguous readings first. Returns `None` if the
-    /// line has nothing to do with the case.
+    /// Chooses the suspect's answer to a player's line, trying the least ambiguous readings first. Returns `None` if
+    /// the line has nothing to do with the case.
     pub(super) fn answer(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
         // The exact text of one note, or of two.
         let mut notes = self.mind.known_to_asker();
@@ -166,7 +166,7 @@ impl<'a> Interview<'a, '_> {
         }
 
         let is_question = line.contains('?');
-        if !is_question && Treatment::of(line, &self.mind.me.name) == Some(Treatment::Kind) {
+        if !is_question && Treatment::of(line, &self.mind.character.name) == Some(Treatment::Kind) {
             return Some(ReactionKind::Praised.into());
         }
         // One of the mystery's questions may share words with a note, but is never about it.
@@ -197,7 +197,7 @@ impl<'a> Interview<'a, '_> {
         let world = self.mind.world;
         world.public_cast().map(Arc::as_ref).find(|other| {
             let other_subjects = inquiry.subjects.without(&TermSet::of(&other.about));
-            other.slug != self.mind.me.slug
+            other.slug != self.mind.character.slug
                 && !other.about.is_empty()
                 && other_subjects.term_count() == 0
                 && SuspectNames::of(world, other).are_in(line)
@@ -244,7 +244,7 @@ impl<'a> Interview<'a, '_> {
         }
 
         // Nothing new is unlocked, so the reaction depends on what the note is to this suspect.
-        let character = self.mind.me;
+        let character = self.mind.character;
         let is_witness = note.is_witnessed_by(character);
         let covered_secret = note.covers.filter(|_| is_witness);
         let kind = match covered_secret {
@@ -284,7 +284,7 @@ impl<'a> Interview<'a, '_> {
 
     fn answer_to_accusation(self, accusation: LineAccusation<'a>) -> SuspectAnswer<'a> {
         match accusation {
-            LineAccusation::Named(other) if other.slug != self.mind.me.slug => {
+            LineAccusation::Named(other) if other.slug != self.mind.character.slug => {
                 SuspectAnswer::Reacts(SuspectReaction {
                     kind: ReactionKind::OtherAccused,
                     reply: None,
@@ -318,7 +318,7 @@ impl<'a> Interview<'a, '_> {
 
     /// True if the suspect has told the player this fact.
     fn has_told(self, fact: &Fact) -> bool {
-        let character = self.mind.me;
+        let character = self.mind.character;
         let Some(asker) = self.mind.listeners.first() else {
             return false;
         };

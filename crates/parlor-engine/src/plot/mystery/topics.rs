@@ -96,7 +96,7 @@ impl OpenTopics<'_> {
     /// The fact that the suspect would tell in answer to a line.
     fn fact_told_for(self, line: &str, witnessed: &[&Arc<Fact>]) -> Option<KnownFact> {
         let mind = self.mind;
-        let cue = RecallCue::new(line, std::slice::from_ref(&mind.me.name));
+        let cue = RecallCue::new(line, std::slice::from_ref(&mind.character.name));
         let interview = Interview {
             mind,
             witnessed,
@@ -115,7 +115,10 @@ impl OpenTopics<'_> {
     fn compliment(self, lines_said: usize) -> Option<&'static str> {
         let trust_needed = Self::trust_needed(self.mind.world)?;
         let player = self.mind.listeners.first()?;
-        let can_be_won = player.playthrough.fixed_trust(&self.mind.me.slug).is_none();
+        let can_be_won = player
+            .playthrough
+            .fixed_trust(&self.mind.character.slug)
+            .is_none();
         (can_be_won && player.trust.unwrap_or_default() < trust_needed)
             .then_some(COMPLIMENTS[lines_said % COMPLIMENTS.len()])
     }

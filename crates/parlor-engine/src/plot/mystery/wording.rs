@@ -31,7 +31,7 @@ impl SuspectReaction<'_> {
         let start = mind
             .world
             .public_cast()
-            .position(|character| character.slug == mind.me.slug)
+            .position(|character| character.slug == mind.character.slug)
             .unwrap_or(0);
         let default_words = defaults
             .iter()
@@ -74,7 +74,7 @@ fn answers_for(kind: ReactionKind, mind: FactMind<'_>) -> Option<&'static str> {
         .find(|key| {
             answers
                 .by_character
-                .get(&mind.me.slug)
+                .get(&mind.character.slug)
                 .into_iter()
                 .chain([&answers.everybody])
                 .any(|table| !table.answers_to(key).is_empty())

@@ -312,7 +312,7 @@ impl<'a> Sleuth<'a> {
         let mind = FactMind {
             world: self.world,
             posted: &FactBook::default(),
-            me: suspect,
+            character: suspect,
             listeners: &self.listeners,
         };
         let topics = OpenTopics { mind }.list(0).into_iter();
@@ -355,7 +355,7 @@ impl<'a> Sleuth<'a> {
             mind: FactMind {
                 world: self.world,
                 posted: &FactBook::default(),
-                me: suspect,
+                character: suspect,
                 listeners: &self.listeners,
             },
             said: Some(line),
@@ -365,10 +365,10 @@ impl<'a> Sleuth<'a> {
             deeds: &[],
         };
 
-        let outlook = turn.add_to(&mut prompt);
+        let prompted_facts = turn.add_to(&mut prompt);
         prompt
             .plot
             .and_then(|plot| plot.scripted_words)
-            .map_or_else(Vec::new, |words| outlook.recited(&words))
+            .map_or_else(Vec::new, |words| prompted_facts.recited(&words))
     }
 }

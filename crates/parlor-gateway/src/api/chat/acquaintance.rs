@@ -62,7 +62,8 @@ pub(super) async fn find_remembering(
 ) -> Result<Acquaintance, Problem> {
     let is_in_named_world =
         |candidate: &Acquaintance| world.is_none_or(|name| candidate.world.as_str() == name);
-    // Search the casts first, and then the person's companions and rooms. If several match, those whom they have met come first.
+    // Search the casts first, and then the person's companions and rooms. If several match, those whom they have met
+    // come first.
     let mut found = find_in_casts(app, person, id, world);
     if found.is_empty() {
         found = find_beyond_casts(app, person, id).await?;

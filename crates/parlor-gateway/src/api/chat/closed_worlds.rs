@@ -83,8 +83,8 @@ pub(crate) async fn closed_worlds(
     Ok(Json(List::whole(items)))
 }
 
-/// The characters of a closed world to whom the person has these `ties`, sorted by name. One whose name can't be found is
-/// left out. `world` is the world's definition, if the server can open it.
+/// The characters of a closed world to whom the person has these `ties`, sorted by name. One whose name can't be found
+/// is left out. `world` is the world's definition, if the server can open it.
 async fn closed_characters(
     app: &AppState,
     world_slug: &Slug,

@@ -215,8 +215,8 @@ impl NotebookChange {
         }
     }
 
-    /// Stores the change, after withholding the answers that drew on the words which it takes back. Fails if the notebook would
-    /// become too large.
+    /// Stores the change, after withholding the answers that drew on the words which it takes back. Fails if the
+    /// notebook would become too large.
     pub(super) async fn store(
         mut self,
         app: &AppState,

@@ -143,7 +143,8 @@ pub(crate) struct PlayerFactList {
 }
 
 impl PlayerFactList {
-    /// What a player knows, which of the world's facts are off for them, their standings, and their playthrough's own facts.
+    /// What a player knows, which of the world's facts are off for them, their standings, and their playthrough's own
+    /// facts.
     pub(super) fn of(world: &World, case: &PlayerCase, playthrough: Playthrough) -> Self {
         let file_facts = &world.plot.facts;
         Self {

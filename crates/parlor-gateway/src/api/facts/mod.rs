@@ -114,8 +114,8 @@ pub(crate) async fn post_fact(
     ))
 }
 
-/// The scope of a fact's idempotency key: its playthrough, its talk, or the world. Visitors have a scope of their own, so
-/// that they can't use up a key that the game will need.
+/// The scope of a fact's idempotency key: its playthrough, its talk, or the world. Visitors have a scope of their own,
+/// so that they can't use up a key that the game will need.
 fn idempotency_scope(viewer: &Viewer, player: Option<&WorldPlayer>, talk: Option<Uuid>) -> String {
     match (player, talk) {
         (Some(player), _) => format!("fact for {}", player.owner),

@@ -135,8 +135,8 @@ pub(crate) async fn respond(
         .into_response())
 }
 
-/// The person's line with its answers so far, in the shape of the route's family. `state` says why an answer is missing or
-/// incomplete.
+/// The person's line with its answers so far, in the shape of the route's family. `state` says why an answer is missing
+/// or incomplete.
 fn answer_body(
     connection: &RequestConnection,
     awaited: AwaitedAnswer,

@@ -126,7 +126,8 @@ pub(crate) async fn say(
     respond(connection, request, is_streamed).await
 }
 
-/// Streams everything that happens in a talk as server-sent events, beginning with the lines that the client has missed.
+/// Streams everything that happens in a talk as server-sent events, beginning with the lines that the client has
+/// missed.
 pub(crate) async fn events(
     person: Person,
     State(state): State<TalkHandlerState>,

@@ -66,7 +66,8 @@ pub(crate) struct RoomShape {
 }
 
 impl RoomShape {
-    /// A talk as the member with this account sees it. Callers fill in the invitation and the last line where they have them.
+    /// A talk as the member with this account sees it. Callers fill in the invitation and the last line where they have
+    /// them.
     pub(crate) fn of(talk: &Talk, account: Uuid, worlds: &Worlds) -> Self {
         let world = worlds.hosting(talk);
         Self {

@@ -107,8 +107,8 @@ pub(super) async fn answer<F: AnswerFormat>(
     Ok((EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response())
 }
 
-/// Counts the request as one of the person's lines, which fails if they have reached their limit. If the request names no
-/// person, it gets the name that they have chosen for their account.
+/// Counts the request as one of the person's lines, which fails if they have reached their limit. If the request names
+/// no person, it gets the name that they have chosen for their account.
 async fn admit_person(
     state: &OpenAiState,
     world: &World,

@@ -12,7 +12,7 @@ fn filling(event: u128) -> MacroValues {
     let dice = Dice::new(7, Uuid::from_u128(event));
     MacroValues {
         group: String::new(),
-        me: "Marla".into(),
+        character_name: "Marla".into(),
         other: "{{roll:6}} & {{char}}".into(),
         persona: String::new(),
         dice,

@@ -2,7 +2,7 @@
 //!
 //! 1. What must be sent comes first: the rules, the card, the lines to answer, facts, actions, a client's parts, and the
 //!    lore that is active now.
-//! 2. The summary of the story takes the size that it has.
+//! 2. The recap takes the size that it has.
 //! 3. The latest lines get all the rest, and at least a fifth of the context. The card's examples give way to them.
 //! 4. Memories get what the lines leave, and at most a seventh beside a full history. The lines yield only to the few that
 //!    an answer can't do without ([`ChatLayout::essential_memory_tokens`]).
@@ -56,7 +56,7 @@ impl<'a> ChatLayout<'a> {
         layout.budget.shared = layout
             .budget
             .shared
-            .saturating_sub(estimate(&layout.story()));
+            .saturating_sub(estimate(&layout.recap()));
         layout.fit_history();
         layout
     }

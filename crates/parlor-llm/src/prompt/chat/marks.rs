@@ -96,7 +96,7 @@ impl ChatLayout<'_> {
             .chain(self.chat.memories.marks.values())
             .filter(|mark| mark.is_secret)
             .flat_map(|mark| &mark.missed_by)
-            .chain(&self.chat.memories.story.secret_from)
+            .chain(&self.chat.memories.recap.secret_from)
             .collect();
         (!others.is_empty()).then(|| {
             format!(

@@ -424,8 +424,8 @@ impl ChatLayout<'_> {
         let mut standing = DatedLines::new(self);
         standing.fill(&memories.constant_lines, standing_budget);
 
-        // The note gets the relevant lines, and then the constant ones that the system text had no space for. The text is
-        // part of the key, because a different part of a long line may be relevant.
+        // The note gets the relevant lines, and then the constant ones that the system text had no space for. The text
+        // is part of the key, because a different part of a long line may be relevant.
         let mut placed: HashSet<_> = standing
             .lines()
             .map(|line| (line.key, &line.text))

@@ -15,12 +15,12 @@ impl<'a> ChatLayout<'a> {
         // Building consumes a layout, so one is built for its report and another is read for its texts.
         let report = Self::new(prompt, limits).build().report;
         let mut layout = Self::new(prompt, limits);
-        let story = &layout.chat.memories.story;
+        let recap = &layout.chat.memories.recap;
         let is_shortened_by_kind = [
             (PromptPartKind::Character, report.persona_cut),
             (
                 PromptPartKind::Story,
-                story.has_gap || estimate(&story.text) > layout.story_tokens(),
+                recap.has_gap || estimate(&recap.text) > layout.recap_tokens(),
             ),
             (PromptPartKind::Personas, layout.personas().is_cut),
             (PromptPartKind::Examples, report.examples_dropped > 0),
@@ -79,7 +79,7 @@ impl<'a> ChatLayout<'a> {
             memories.standing + &memories.summary,
         ));
         parts.push((PromptPartKind::Recollections, memories.conversations));
-        parts.push((PromptPartKind::Story, self.story()));
+        parts.push((PromptPartKind::Story, self.recap()));
         parts.extend(self.note_parts(memories.changing));
 
         // These are the turns of the real prompt, with its lore.

@@ -77,7 +77,7 @@ impl Dialect for MarkerParrot {
                 .chain(facts.map(|fact| &*fact.text))
                 .chain([
                     &*memories.summary,
-                    &*memories.story.text,
+                    &*memories.recap.text,
                     &*chat.authors_note,
                 ]),
         );
@@ -138,7 +138,7 @@ impl ChatModel for MarkerParrot {
         before: &str,
         lines: &[PromptLine],
     ) -> PortResult<String> {
-        if subject == SummarySubject::Story {
+        if subject == SummarySubject::Recap {
             return Ok(repeated(
                 lines.iter().map(|line| &*line.text).chain([before]),
             ));

@@ -101,7 +101,8 @@ fn faces_directory(file: &EditedFile) -> EditorResult<String> {
     Ok(faces)
 }
 
-/// Copies the pictures that a character has in `dir`, in any format, to the world's earlier versions. Returns their names.
+/// Copies the pictures that a character has in `dir`, in any format, to the world's earlier versions. Returns their
+/// names.
 fn copy_pictures_to_history(
     file: &EditedFile,
     dir: &std::path::Path,

@@ -95,8 +95,8 @@ impl EditorState {
         })
     }
 
-    /// Adapts an upload to the world `name`, whose `file` may be gone, and checks that it could run in that world's place.
-    /// This blocks.
+    /// Adapts an upload to the world `name`, whose `file` may be gone, and checks that it could run in that world's
+    /// place. This blocks.
     fn check_upload(
         &self,
         bundle: WorldBundle,

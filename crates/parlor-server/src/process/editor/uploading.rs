@@ -204,7 +204,8 @@ fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
     })
 }
 
-/// Tells the operator how an upload can take over the data that is `waiting` in the store under the name that it wanted.
+/// Tells the operator how an upload can take over the data that is `waiting` in the store under the name that it
+/// wanted.
 fn hint_at_replacing(wanted_name: &Slug, waiting: &str) -> String {
     format!(
         "the store has {waiting} for '{wanted_name}': to give this world that place instead, upload it again \

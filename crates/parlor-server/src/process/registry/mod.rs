@@ -384,8 +384,8 @@ impl WorldRegistry {
         Ok(())
     }
 
-    /// Passes any changes of files, catalogues and directories to the runner. Returns false if the store can't be read, or
-    /// if the new cast of the world `wanted` can't be applied. Failures are logged, and retried by the next call.
+    /// Passes any changes of files, catalogues and directories to the runner. Returns false if the store can't be read,
+    /// or if the new cast of the world `wanted` can't be applied. Failures are logged, and retried by the next call.
     async fn follow_changes(&self, wanted: Option<&Slug>) -> bool {
         let mut entries = self.entries.lock().await;
         if self.follows_files() {

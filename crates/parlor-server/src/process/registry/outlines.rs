@@ -10,9 +10,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 impl WorldRegistry {
-    /// Compares a world with its outline in the store. Returns the world with the times since which its characters have their names, and its
-    /// new outline if that differs. A bundled world has none. Fails if the world would take over another's data, or if it
-    /// would reveal a secret.
+    /// Compares a world with its outline in the store. Returns the world with the times since which its characters have
+    /// their names, and its new outline if that differs. A bundled world has none. Fails if the world would take over
+    /// another's data, or if it would reveal a secret.
     pub(super) async fn recognise(
         &self,
         file: Arc<World>,

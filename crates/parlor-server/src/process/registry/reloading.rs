@@ -48,8 +48,8 @@ impl WorldRegistry {
         }
     }
 
-    /// Reads a world's files again and runs the new version. If that fails, the entry records the problem, which is logged
-    /// once.
+    /// Reads a world's files again and runs the new version. If that fails, the entry records the problem, which is
+    /// logged once.
     async fn reload_entry(&self, entries: &mut [RegistryEntry], index: usize) {
         let location = entries[index].file.location.clone();
         let Ok(read) = spawn_blocking(move || watched::read(location)).await else {
@@ -115,8 +115,8 @@ impl WorldRegistry {
         Ok(())
     }
 
-    /// Applies this server's settings to the world in `reading`, and checks that it can take the place of `running`, which
-    /// is one of the `entries`.
+    /// Applies this server's settings to the world in `reading`, and checks that it can take the place of `running`,
+    /// which is one of the `entries`.
     fn admit_successor(
         &self,
         reading: &WorldReading,

@@ -50,8 +50,8 @@ pub(super) struct CachedPause {
 }
 
 impl Responder {
-    /// Handles one delivery, and returns what is to be done with it. A room's turn is written, a line of a paused world is
-    /// parked, and any other line is answered.
+    /// Handles one delivery, and returns what is to be done with it. A room's turn is written, a line of a paused world
+    /// is parked, and any other line is answered.
     pub(super) async fn respond(&self, delivery: &Delivery) -> ResponseOutcome {
         let Ok(delivered) = &delivery.content else {
             return ResponseOutcome::Settle(Verdict::Release);
@@ -264,8 +264,8 @@ impl Responder {
             })
     }
 
-    /// Finds out who writes the character's answer, and so how much must be read for it. An unknown character counts as a
-    /// script that needs nothing.
+    /// Finds out who writes the character's answer, and so how much must be read for it. An unknown character counts as
+    /// a script that needs nothing.
     async fn speaker_kind(&self, event: &Envelope, request: &SessionEvent) -> SpeakerKind {
         let runner = &self.parts.runner;
         let runtime = runner.runtime(&event.world);

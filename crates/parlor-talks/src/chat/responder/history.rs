@@ -82,7 +82,8 @@ impl SessionHistory {
         }
     }
 
-    /// A history of these lines, with the care that their latest exchange calls for. `answer` is the id that the answer gets.
+    /// A history of these lines, with the care that their latest exchange calls for. `answer` is the id that the answer
+    /// gets.
     fn new(span: HistorySpan, lines: Vec<SessionLine>, answer: MessageId) -> Self {
         // If a model has noticed a danger, an answer to the person's last line has a more serious mark than that line.
         let last_of_person = lines
@@ -254,7 +255,8 @@ impl SessionReader<'_> {
             .rfind(|line| line.role == SpeakerRole::User);
         let is_wanted = match request.task {
             Some(AnswerTask::CheckIn { .. }) => true,
-            // A character goes on only if something has been said, and the person has written nothing since asking for that.
+            // A character goes on only if something has been said, and the person has written nothing since asking for
+            // that.
             Some(AnswerTask::GoOn { after, .. }) => {
                 persons_last_line.is_none_or(|line| line.order <= after)
                     && undeleted.next().is_some()

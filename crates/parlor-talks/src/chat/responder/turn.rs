@@ -15,11 +15,12 @@ use uuid::Uuid;
 pub(super) struct ChatTurn {
     room: Talk,
     turn: RoomTurn,
-    me: Arc<Character>,
+    character: Arc<Character>,
 }
 
 impl ChatTurn {
-    /// Builds the talk and the turn for a request. Without a stored session in `history`, the talk is made up from the event.
+    /// Builds the talk and the turn for a request. Without a stored session in `history`, the talk is made up from the
+    /// event.
     pub(super) fn new(
         event: &Envelope,
         request: &SessionEvent,
@@ -67,7 +68,7 @@ impl ChatTurn {
         Self {
             room,
             turn,
-            me: character,
+            character,
         }
     }
 
@@ -85,11 +86,11 @@ impl ChatTurn {
 
     pub(super) fn context(&self) -> TurnContext<'_> {
         TurnContext {
-            room: &self.room,
+            talk: &self.room,
             turn: &self.turn,
             // A chat lists its character first.
             speaker: &self.room.members[0],
-            me: self.me.clone(),
+            character: self.character.clone(),
             audience: self.turn.audience.clone(),
         }
     }

@@ -58,7 +58,8 @@ impl HeardTalk<'_> {
         let is_story = self.is_story();
         let phrases = world.crisis_phrases.reading(is_story);
         let own_tact = phrases.tact(lines_involving(self.to_seat, &self.lines));
-        // The tone is only careful if care is owed that these lines don't show, or if the person has gone on to one of the world's questions.
+        // The tone is only careful if care is owed that these lines don't show, or if the person has gone on to one of
+        // the world's questions.
         let is_owed_care = self.care.is_some() && matches!(own_tact, Tact::Usual);
         if is_owed_care
             || (matches!(own_tact, Tact::Consoling(_)) && self.ends_with_worlds_question(world))
@@ -89,7 +90,7 @@ impl HeardTalk<'_> {
     fn ends_with_worlds_question(&self, world: &World) -> bool {
         let phrases = world.crisis_phrases.reading(self.is_story());
         self.lines.last().is_some_and(|line| {
-            world.authored_question(line.text, self.me).is_some()
+            world.authored_question(line.text, self.character).is_some()
                 && phrases.recognise(line.text).is_none()
         })
     }

@@ -12,9 +12,9 @@ impl Answerer {
         world: &World,
         context: &TurnContext<'_>,
     ) -> PortResult<Option<String>> {
-        let talk = context.room;
+        let talk = context.talk;
         let applies = talk.state.options.note.is_empty()
-            && context.me.card.is_some()
+            && context.character.card.is_some()
             && !world.plot.is_game()
             && !world.plot.players_only_play
             && context.listeners() == [talk.owner];

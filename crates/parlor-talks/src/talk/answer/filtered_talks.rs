@@ -19,7 +19,8 @@ struct StandingParts {
 }
 
 impl StandingParts {
-    /// A fingerprint of the parts of a prompt that stay the same from line to line: the card, lore, personas and author's note.
+    /// A fingerprint of the parts of a prompt that stay the same from line to line: the card, lore, personas and
+    /// author's note.
     fn of(runtime: &Arc<WorldRuntime>, prompt: &Prompt) -> Self {
         let talk_texts = prompt.chat.iter().flat_map(|chat| {
             chat.personas

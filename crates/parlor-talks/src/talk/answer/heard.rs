@@ -30,7 +30,7 @@ pub(crate) struct AudibleLine<'a> {
 
 pub(crate) struct HeardTalk<'a> {
     pub(crate) id: ConversationId,
-    pub(crate) me: &'a Arc<Character>,
+    pub(crate) character: &'a Arc<Character>,
     /// Whom the character is about to address.
     pub(crate) to: Name,
     pub(crate) to_seat: SeatNumber,
@@ -53,7 +53,7 @@ impl HeardTalk<'_> {
                 if index < first_recent || line.is_own {
                     return None;
                 }
-                cache.of(line.text, &self.me.name)
+                cache.of(line.text, &self.character.name)
             })
             .collect()
     }
@@ -68,8 +68,8 @@ impl HeardTalk<'_> {
         mood::bond_treated(persons_lines.map(|(_, treatment)| treatment)).unwrap_or_default()
     }
 
-    /// The prompt with these lines, and with the mood and the bond that follow from them. `treatments` has one entry for each
-    /// line, which says how that line treated the character.
+    /// The prompt with these lines, and with the mood and the bond that follow from them. `treatments` has one entry
+    /// for each line, which says how that line treated the character.
     pub(super) fn prompt(
         &self,
         world: &World,
@@ -115,7 +115,7 @@ impl HeardTalk<'_> {
                 },
                 ..ChatPrompt::default()
             })),
-            ..Prompt::new(self.me.clone(), purpose, dice)
+            ..Prompt::new(self.character.clone(), purpose, dice)
         }
     }
 
@@ -127,7 +127,7 @@ impl HeardTalk<'_> {
         }
 
         let heard = self.lines.last()?;
-        let words = Reminder::informative_words(heard.text, &[&self.me.name, &self.to]);
+        let words = Reminder::informative_words(heard.text, &[&self.character.name, &self.to]);
         if words.is_empty() {
             return None;
         }
@@ -136,10 +136,10 @@ impl HeardTalk<'_> {
             .cast
             .iter()
             .map(|character| &character.name)
-            .filter(|name| **name != self.me.name);
+            .filter(|name| **name != self.character.name);
         Some(Reminder {
             world: world.name.clone(),
-            viewer: self.me.name.clone(),
+            viewer: self.character.name.clone(),
             company: others.chain([&self.to]).cloned().collect(),
             words,
             remembered_ids: Vec::new(),

@@ -81,8 +81,8 @@ impl Answerer {
         self
     }
 
-    /// Prepares a turn in a stored talk: builds the prompt, checks the answered line for a danger, and adds the plot. What
-    /// comes last depends on whether a script or a model answers.
+    /// Prepares a turn in a stored talk: builds the prompt, checks the answered line for a danger, and adds the plot.
+    /// What comes last depends on whether a script or a model answers.
     pub(crate) async fn prepare(
         &self,
         runtime: Arc<WorldRuntime>,
@@ -101,7 +101,7 @@ impl Answerer {
         let world = runtime.engine.world().clone();
         let may_hear_greeting = history.greeting_privacy(context).is_some();
         let greeting = if may_hear_greeting {
-            world.greeting_in(context.room)
+            world.greeting_in(context.talk)
         } else {
             None
         };
@@ -109,7 +109,7 @@ impl Answerer {
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
         let mut prompt = self.base_prompt(&world, &talk, dice).await?;
         turn::add_talk_details(context, &world, &mut prompt, &history.lines);
-        if chat_model(&runtime, &context.me).is_some() {
+        if chat_model(&runtime, &context.character).is_some() {
             // The answer's number also counts the lines that come before the history.
             prompt.order += history.unread;
             let chat = prompt.chat.get_or_insert_default();
@@ -125,7 +125,7 @@ impl Answerer {
             .is_some_and(|line| line.changes.rejected);
         chat.is_line_rejected = is_line_rejected;
         chat.personas = self.personas(context).await?;
-        prompt.macros = world.greeting_variables(context.room, context.turn.speaker);
+        prompt.macros = world.greeting_variables(context.talk, context.turn.speaker);
         let values = self.turn_values(&world, context).await?;
         prompt.share_values(values.known_to_speaker(&world, context));
         prompt.add_card();
@@ -146,7 +146,7 @@ impl Answerer {
         prepared.plot = plot;
         prepared.danger = danger;
 
-        let Some(model) = chat_model(&runtime, &context.me) else {
+        let Some(model) = chat_model(&runtime, &context.character) else {
             self.complete_for_script(&runtime, context, &history, &mut prepared)
                 .await?;
             return Ok(prepared);
@@ -168,8 +168,8 @@ impl Answerer {
         Ok(prepared)
     }
 
-    /// Adds what a model is told about a turn's surroundings: the other characters, the default author's note, and the asker's
-    /// time zone.
+    /// Adds what a model is told about a turn's surroundings: the other characters, the default author's note, and the
+    /// asker's time zone.
     async fn add_surroundings(
         &self,
         runtime: &WorldRuntime,
@@ -211,7 +211,7 @@ impl Answerer {
         prepared.suspects = Some(SuspectLines::of(
             &self.side_checks.marker,
             &self.filtered_talks,
-            (context.room.id, context.turn.cause),
+            (context.talk.id, context.turn.cause),
             prompt,
             &history.lines,
         ));
@@ -257,7 +257,7 @@ impl Answerer {
         let asks_for_memories = history
             .lines
             .last()
-            .is_some_and(|line| needs_memories(runtime, &context.me, &line.text));
+            .is_some_and(|line| needs_memories(runtime, &context.character, &line.text));
         if asks_for_memories && !prepared.prompt.is_gentle() {
             let world = runtime.engine.world();
             let memories = self.memory.for_script(world, context, history).await?;
@@ -288,7 +288,7 @@ impl Answerer {
         let care_context = self
             .parts
             .store()
-            .care_context(account, context.room.id)
+            .care_context(account, context.talk.id)
             .await?;
         let now = self.parts.clock().now();
         Ok(care_context
@@ -320,7 +320,7 @@ impl Answerer {
         };
 
         let world = runtime.engine.world();
-        let may_confide = world.may_confide_in(&world.cast_in(context.room));
+        let may_confide = world.may_confide_in(&world.cast_in(context.talk));
         let stored = CheckedLine {
             account,
             talk: talk.id,
@@ -357,14 +357,14 @@ impl Answerer {
             prompt.bond = None;
             prompt.chat.get_or_insert_default().is_crisis_doubtful = talk.is_crisis_doubtful(world);
         } else if let Some(quarrels) = self.parts.process.quarrels(&world.name).await? {
-            prompt.quarrels.grudges = quarrels.of(world, talk.me, talk.id, now).grudges;
+            prompt.quarrels.grudges = quarrels.of(world, talk.character, talk.id, now).grudges;
         }
 
         let Some(reminder) = talk.reminder(world, now) else {
             return Ok(prompt);
         };
         let mut recalled = self.parts.store().remind(&reminder).await?;
-        recalled.retain(|line| world.may_remember(talk.me, line));
+        recalled.retain(|line| world.may_remember(talk.character, line));
         recalled.retain(|line| is_recallable(&world.crisis_phrases, &line.text));
         // In a world with companions, the lines under this name belong to other people's companions.
         if !recalled.is_empty() && matches!(CompanionRules::of(world), Ok(None)) {

@@ -51,7 +51,7 @@ impl Answerer {
 
         let store = &**self.parts.process.store();
         let mut life = match CompanionRules::of(world) {
-            Ok(None) => public_life(store, world, &context.me).await?,
+            Ok(None) => public_life(store, world, &context.character).await?,
             _ => companion_life(store, world, context).await?,
         };
         // A person who has joined in has these lines in the talk itself.
@@ -141,9 +141,14 @@ async fn companion_life(
         .character
         .as_ref()
         .and_then(|member| member.companion);
-    let found =
-        witnessed::companion_life(store, world, AccountId(listener), &context.me, companion)
-            .await?;
+    let found = witnessed::companion_life(
+        store,
+        world,
+        AccountId(listener),
+        &context.character,
+        companion,
+    )
+    .await?;
 
     let Some(life) = found else {
         return Ok(WitnessedLife::default());

@@ -14,13 +14,14 @@ impl Answerer {
         context: &TurnContext<'_>,
     ) -> PortResult<Vec<PromptPersona>> {
         let mut personas = Vec::new();
-        for (seat, id, _) in context.room.personas_for(&context.audience) {
+        for (seat, id, _) in context.talk.personas_for(&context.audience) {
             let Some(account) = context.account_at(seat) else {
                 continue;
             };
             if let Some(persona) = self.parts.store().persona(account, id).await? {
-                let name = context.room.name_of(seat);
-                let description = with_names(&persona.description, Some(&context.me.name), &name);
+                let name = context.talk.name_of(seat);
+                let description =
+                    with_names(&persona.description, Some(&context.character.name), &name);
                 personas.push(PromptPersona { name, description });
             }
         }

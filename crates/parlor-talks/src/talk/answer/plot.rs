@@ -3,7 +3,7 @@
 use super::values::TurnValues;
 use super::{Answerer, HeardTalk};
 use parlor_engine::plot::{
-    FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene, retold_in,
+    FactMind, PlayerCase, PlotListener, PlotTurn, PromptedFacts, TellingScene, retold_in,
 };
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext};
@@ -28,7 +28,7 @@ const CONFIRMING_MAX_IF_LOCAL: Duration = Duration::from_secs(300);
 
 /// The data needed to determine which facts an answer revealed and which actions it took.
 pub(super) struct AnswerPlot {
-    pub(super) outlook: PlotOutlook,
+    pub(super) prompted_facts: PromptedFacts,
     pub(super) scene: TellingScene,
 }
 
@@ -46,8 +46,8 @@ impl AnswerPlot {
         let model = match model {
             Some(model) if !answer.marks.fallback => model,
             _ => {
-                let recited = self.outlook.recited(&answer.text);
-                return self.outlook.outcome(&self.scene, answer, &recited);
+                let recited = self.prompted_facts.recited(&answer.text);
+                return self.prompted_facts.outcome(&self.scene, answer, &recited);
             }
         };
 
@@ -60,7 +60,7 @@ impl AnswerPlot {
         let deadline = Instant::now() + patience;
         // All confirmations share one deadline.
         let mut revealed = Vec::new();
-        for fact in self.outlook.maybe_told(&self.scene, &answer.text) {
+        for fact in self.prompted_facts.maybe_told(&self.scene, &answer.text) {
             let question = MeaningQuestion::Telling {
                 fact: &fact.text,
                 line,
@@ -71,7 +71,7 @@ impl AnswerPlot {
             }
         }
 
-        if let Some((fact, words)) = self.outlook.owed()
+        if let Some((fact, words)) = self.prompted_facts.owed()
             && revealed.iter().all(|other| other.id != fact.id)
         {
             if !answer.text.contains(words) {
@@ -80,7 +80,7 @@ impl AnswerPlot {
             }
             revealed.push(fact.clone());
         }
-        self.outlook.outcome(&self.scene, answer, &revealed)
+        self.prompted_facts.outcome(&self.scene, answer, &revealed)
     }
 }
 
@@ -131,8 +131,8 @@ pub(super) fn present_event_as_line(prompt: &mut Prompt) {
 }
 
 impl Answerer {
-    /// Adds facts to the prompt for a program that supplies its own talk. Such a program has no case and no trust, so it is
-    /// told no secrets. It uses its own tools instead of actions.
+    /// Adds facts to the prompt for a program that supplies its own talk. Such a program has no case and no trust, so
+    /// it is told no secrets. It uses its own tools instead of actions.
     pub(crate) async fn add_facts_for_client(
         &self,
         world: &World,
@@ -153,7 +153,7 @@ impl Answerer {
             mind: FactMind {
                 world,
                 posted: &posted,
-                me: talk.me,
+                character: talk.character,
                 listeners: &[PlotListener::default()],
             },
             said: talk
@@ -211,15 +211,16 @@ impl Answerer {
                 PlotListener::default()
             };
 
-            // A trust that the game has set replaces the bond from the talk, in the prompt as well as for the rules of facts.
-            let fixed_trust = listener.playthrough.fixed_trust(&context.me.slug);
+            // A trust that the game has set replaces the bond from the talk, in the prompt as well as for the rules of
+            // facts.
+            let fixed_trust = listener.playthrough.fixed_trust(&context.character.slug);
             if seat == context.turn.to && !prompt.is_gentle() {
                 prompt.bond = fixed_trust.or(prompt.bond);
                 prompt.chat.get_or_insert_default().has_fixed_trust = fixed_trust.is_some();
             }
             listener.trust =
                 fixed_trust.or_else(|| Some(lines.talk.bond_with(seat, &self.treatments)));
-            listener.name = Some(context.room.name_of(seat));
+            listener.name = Some(context.talk.name_of(seat));
             listener.values = values.by_seat.remove(&seat).unwrap_or_default();
             people.push(listener);
         }
@@ -239,7 +240,7 @@ impl Answerer {
             mind: FactMind {
                 world,
                 posted: &posted,
-                me: &context.me,
+                character: &context.character,
                 listeners: &people,
             },
             said: answered_line.map(|line| line.text.as_str()),
@@ -254,14 +255,14 @@ impl Answerer {
             narration: lines.narration,
             deeds: &deeds,
         };
-        let outlook = turn.add_to(prompt);
+        let prompted_facts = turn.add_to(prompt);
 
         // Keep what is needed to work out, once the answer is written, who has learned what from it.
         let scene = TellingScene {
             world: world.clone(),
-            talk: context.room.id,
+            talk: context.talk.id,
             turn: context.turn.id,
-            me: context.me.clone(),
+            character: context.character.clone(),
             characters: listening_characters(world, context),
             people,
             gossip_chance: self
@@ -269,7 +270,10 @@ impl Answerer {
                 .await?,
             dice: prompt.dice,
         };
-        Ok(Some(Box::new(AnswerPlot { outlook, scene })))
+        Ok(Some(Box::new(AnswerPlot {
+            prompted_facts,
+            scene,
+        })))
     }
 
     /// The fact of the world that a person tells other people with a line in a room. They learn it even if no character
@@ -349,8 +353,8 @@ impl Answerer {
     ) -> PortResult<Vec<CaseLine>> {
         let store = &**self.parts.store();
         let mut lines = store.case_lines(&world.name, person).await?;
-        let this_talk = context.room.id;
-        if is_isolated(world, context.room) {
+        let this_talk = context.talk.id;
+        if is_isolated(world, context.talk) {
             forget(world, &mut lines, |found| found.talk != this_talk);
         }
         if world.plot.mystery.is_some() {
@@ -364,7 +368,8 @@ impl Answerer {
         // Of the lines from other talks, leave out those that the person has made the speaker forget.
         if lines.iter().any(|found| found.talk != this_talk) {
             let people = std::iter::once(person).collect();
-            let forgetting = Forgetting::load(store, &world.name, &context.me.slug, people).await?;
+            let forgetting =
+                Forgetting::load(store, &world.name, &context.character.slug, people).await?;
             forget(world, &mut lines, |found| {
                 found.talk != this_talk && forgetting.covers(&found.line)
             });
@@ -381,7 +386,7 @@ impl Answerer {
     ) -> PortResult<f64> {
         let said = said.filter(|line| !line.whisper && line.care.is_none());
         let chance = match (runtime.engine.rooms(), said) {
-            (Some(rules), Some(said)) => rules.gossip_chance(said, &context.me.name),
+            (Some(rules), Some(said)) => rules.gossip_chance(said, &context.character.name),
             _ => 0.0,
         };
 
@@ -429,7 +434,7 @@ fn listening_characters(
         .audience
         .iter()
         .filter_map(|seat| {
-            let character = context.room.member(*seat)?.character.as_ref()?;
+            let character = context.talk.member(*seat)?.character.as_ref()?;
             Some((*seat, world.character(&character.slug)?.clone()))
         })
         .collect()

@@ -85,7 +85,7 @@ impl PreparedAnswer {
             .as_ref()
             .and_then(|chat| chat.memories.privacy)
             .max(self.own_life_privacy)
-            .max(self.plot.as_ref().map(|plot| plot.outlook.privacy()))
+            .max(self.plot.as_ref().map(|plot| plot.prompted_facts.privacy()))
     }
 
     /// Writes the answer. A model's answer is streamed to `show`, while a scripted one is only returned. Dropping the
@@ -141,8 +141,8 @@ impl PreparedAnswer {
             .or_else(|| Some(ShownHelp::new(language, Danger::Unknown)))
     }
 
-    /// Has the dialect write the line, and sends its `pieces` along the way if somebody reads them. The result also has the
-    /// verdict on any danger, and the facts and actions in the line.
+    /// Has the dialect write the line, and sends its `pieces` along the way if somebody reads them. The result also has
+    /// the verdict on any danger, and the facts and actions in the line.
     async fn speak(
         &self,
         pieces: Option<mpsc::Sender<String>>,

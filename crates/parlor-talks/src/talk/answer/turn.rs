@@ -22,7 +22,7 @@ pub(super) fn heard_talk<'a>(
     history: &'a TalkHistory,
 ) -> HeardTalk<'a> {
     let greeting = greeting.map(|(seat, text)| AudibleLine {
-        from: context.room.name_of(*seat),
+        from: context.talk.name_of(*seat),
         text,
         is_own: *seat == context.turn.speaker,
         person: None,
@@ -37,7 +37,7 @@ pub(super) fn heard_talk<'a>(
         .iter()
         .enumerate()
         .map(|(index, line)| AudibleLine {
-            from: context.room.name_at(line.seat, line.at),
+            from: context.talk.name_at(line.seat, line.at),
             text: &line.text,
             is_own: line.seat == context.turn.speaker,
             person: (line.role == SpeakerRole::User).then_some(line.seat),
@@ -49,13 +49,13 @@ pub(super) fn heard_talk<'a>(
         });
 
     HeardTalk {
-        id: context.room.id,
-        me: &context.me,
-        to: context.room.name_of(context.turn.to),
+        id: context.talk.id,
+        character: &context.character,
+        to: context.talk.name_of(context.turn.to),
         to_seat: context.turn.to,
         present: context
-            .room
-            .names_of(&RoomRules::audience(context.room, context.turn)),
+            .talk
+            .names_of(&RoomRules::audience(context.talk, context.turn)),
         lines: greeting.into_iter().chain(lines).collect(),
         care: history.care.as_ref(),
     }
@@ -68,7 +68,7 @@ pub(super) fn add_talk_details(
     prompt: &mut Prompt,
     lines: &[TalkLine],
 ) {
-    let state = &context.room.state;
+    let state = &context.talk.state;
     prompt.payer = context.account_at(context.turn.asker);
     prompt.player = context.player();
     prompt.topic = state.topic.clone();
@@ -88,10 +88,10 @@ pub(super) fn add_talk_details(
     chat.instruction.clone_from(&context.turn.instruction);
     chat.in_session = true;
     chat.is_whisper = context.turn.whisper;
-    chat.is_story = world.is_story(context.room);
+    chat.is_story = world.is_story(context.talk);
     chat.reply_length = state.options.reply_length;
     chat.greeting = (!state.joined_in).then_some(state.options.greeting);
-    if let Some((note, _)) = context.room.note_for(&context.audience) {
+    if let Some((note, _)) = context.talk.note_for(&context.audience) {
         note.clone_into(&mut chat.authors_note);
     }
     mark_lines(context, prompt, lines);
@@ -127,12 +127,12 @@ pub(super) fn set_dates(
 ) {
     // A card has a time of its own, which today's date would contradict. Everybody in a room shares it.
     let has_card = world
-        .cast_in(context.room)
+        .cast_in(context.talk)
         .iter()
         .any(|character| character.is_roleplay_card());
     calendar.begins_undated = has_card && !world.plot.is_date_chosen;
     calendar.changes.clone_from(&history.playthrough.dates);
-    calendar.apply_talk_dates(&context.room.state.options.dates);
+    calendar.apply_talk_dates(&context.talk.state.options.dates);
 }
 
 /// Introduces the other characters who are present.
@@ -142,10 +142,10 @@ pub(super) fn company(
     dice: Dice,
 ) -> Vec<PromptPersona> {
     context
-        .room
+        .talk
         .present()
         .filter(|member| member.seat != context.turn.speaker)
-        .filter_map(|member| character_at(runtime, context.room, member))
+        .filter_map(|member| character_at(runtime, context.talk, member))
         .map(|other| introduced(context, &other, dice))
         .collect()
 }
@@ -161,7 +161,7 @@ pub(super) fn absent_cast(
     }
 
     let present: Vec<_> = context
-        .room
+        .talk
         .present()
         .filter_map(|member| member.character.as_ref())
         .map(|character| &character.slug)
@@ -175,7 +175,7 @@ pub(super) fn absent_cast(
 }
 
 fn introduced(context: &TurnContext<'_>, other: &Character, dice: Dice) -> PromptPersona {
-    let macros = other.macros(context.player().as_slice(), Some(context.room.id.0), dice);
+    let macros = other.macros(context.player().as_slice(), Some(context.talk.id.0), dice);
     PromptPersona {
         name: other.name.clone(),
         description: other.introduction(&macros),
@@ -193,7 +193,7 @@ fn unnamed_addressee(context: &TurnContext<'_>, line: &TalkLine) -> Option<Name>
         return None;
     }
 
-    let name = context.room.name_at(to, line.at);
+    let name = context.talk.name_at(to, line.at);
     let is_named = name.split(' ').any(|word| line.text.contains(word));
     if is_named {
         return None;

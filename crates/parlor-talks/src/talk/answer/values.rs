@@ -22,14 +22,14 @@ impl TurnValues {
         self.player
             .and_then(|seat| self.by_seat.get(&seat))
             .map_or_else(ValueMap::new, |values| {
-                world.plot.values_known_to(&context.me, values)
+                world.plot.values_known_to(&context.character, values)
             })
     }
 }
 
 impl Answerer {
-    /// The values of each person in the turn's audience, and whose values the answer may change: the asker's, or for a rewrite
-    /// those of the player for whom the line was written.
+    /// The values of each person in the turn's audience, and whose values the answer may change: the asker's, or for a
+    /// rewrite those of the player for whom the line was written.
     pub(super) async fn turn_values(
         &self,
         world: &World,
@@ -47,7 +47,7 @@ impl Answerer {
         if let Some(line) = &rewritten {
             values.player = line
                 .account
-                .and_then(|owner| context.room.seat_of(owner))
+                .and_then(|owner| context.talk.seat_of(owner))
                 .filter(|seat| context.audience.contains(seat));
         }
 
@@ -59,7 +59,7 @@ impl Answerer {
             };
             let mut player_values = self.parts.player_values(&world.name, person).await?;
             if let Some(line) = &replaced {
-                player_values = player_values.without_line(ValuedLine::of(context.room.id, line));
+                player_values = player_values.without_line(ValuedLine::of(context.talk.id, line));
             }
             values
                 .by_seat
@@ -72,6 +72,6 @@ impl Answerer {
         let Some(id) = context.turn.rewrites else {
             return Ok(None);
         };
-        self.parts.store().talk_line(context.room, id).await
+        self.parts.store().talk_line(context.talk, id).await
     }
 }

@@ -114,8 +114,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         guests::admit(self.parts, self.visitor.account, &talk.world, spending).await
     }
 
-    /// Has a new version of a character's line written. For a person's line, it rewrites that line's answer, or asks for one
-    /// if there is none.
+    /// Has a new version of a character's line written. For a person's line, it rewrites that line's answer, or asks
+    /// for one if there is none.
     async fn regenerate(&self, id: MessageId, instruction: Option<String>) -> Outcome {
         let (talk, mut line) = self.line_for(Deed::Change, id).await?;
         if line.role == SpeakerRole::User {
@@ -247,7 +247,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             self.withhold_answers(&talk, &line, after_edit.as_ref())
                 .await?;
 
-            // Edit the copies in talks of the other kind (rooms for a chat, chats for a room), and then the line itself.
+            // Edit the copies in talks of the other kind (rooms for a chat, chats for a room), and then the line
+            // itself.
             if scope == EditScope::WithBranches {
                 let is_applied = across::take_back(self.parts, &talk, &line, &edit).await?;
                 if !is_applied {
@@ -268,8 +269,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         Err(too_many_changes())
     }
 
-    /// Returns the edit with the names in its new words filled in. Fails if it would take a value out of its bounds, or if it
-    /// chooses a version that the line doesn't have.
+    /// Returns the edit with the names in its new words filled in. Fails if it would take a value out of its bounds, or
+    /// if it chooses a version that the line doesn't have.
     async fn checked_edit(
         &self,
         talk: &Talk,

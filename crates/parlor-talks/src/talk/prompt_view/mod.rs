@@ -37,7 +37,7 @@ pub(crate) struct PromptViewer<'a> {
 struct FoundAnswer {
     runtime: Arc<WorldRuntime>,
     room: Talk,
-    me: Arc<Character>,
+    character: Arc<Character>,
     line: TalkLine,
 }
 
@@ -46,21 +46,21 @@ impl PromptViewer<'_> {
         let FoundAnswer {
             runtime,
             room,
-            me,
+            character,
             line,
         } = self.find(request).await?;
         let seat = self.seat_if_answered(&room, &line)?;
-        let Some(model) = chat_model(&runtime, &me) else {
-            return Ok(without_model(&me));
+        let Some(model) = chat_model(&runtime, &character) else {
+            return Ok(without_model(&character));
         };
 
         // Prepare the answer again, as if for another version of the line.
         let turn = turn_of(&line, seat);
         let context = TurnContext {
-            room: &room,
+            talk: &room,
             turn: &turn,
             speaker: room.member(line.seat).ok_or(TalkError::CharacterLeft)?,
-            me: me.clone(),
+            character: character.clone(),
             audience: line.audience.clone(),
         };
         let mut history = self.history(&runtime, &context, line.order).await?;
@@ -77,7 +77,7 @@ impl PromptViewer<'_> {
             .prepare(runtime.clone(), &context, history)
             .await?;
         let Some(outline) = model.outline(&prepared.prompt).await else {
-            return Ok(without_model(&me));
+            return Ok(without_model(&character));
         };
 
         // Decide which parts of the prompt the person may read, and whether they may correct its summary.
@@ -92,11 +92,11 @@ impl PromptViewer<'_> {
 
         let may_correct = room.has_had_only_person(self.person.account)
             && sight.may_read(PromptPartKind::Story).is_ok();
-        let story_point = prepared.trace.as_ref().and_then(|trace| trace.story);
-        let summary = match (story_point, &prepared.prompt.chat) {
+        let recap_point = prepared.trace.as_ref().and_then(|trace| trace.recap);
+        let summary = match (recap_point, &prepared.prompt.chat) {
             (Some(point), Some(chat)) if may_correct => Some(ViewedSummary {
                 point,
-                text: chat.memories.story.text.clone(),
+                text: chat.memories.recap.text.clone(),
             }),
             _ => None,
         };
@@ -162,7 +162,7 @@ impl PromptViewer<'_> {
         Ok(FoundAnswer {
             runtime,
             room,
-            me: character,
+            character,
             line,
         })
     }
@@ -192,9 +192,9 @@ impl PromptViewer<'_> {
         order: u32,
     ) -> Result<TalkHistory, TalkError> {
         let store = self.parts.store();
-        let room = context.room;
+        let room = context.talk;
         let listener_count = room.members.len() - 1;
-        let reader = HistoryReader::of(runtime, &context.me, listener_count).await;
+        let reader = HistoryReader::of(runtime, &context.character, listener_count).await;
         let span = HistorySpan::through(order - 1, runtime.engine.world(), reader);
 
         let lines: Vec<_> = if room.is_chat() {

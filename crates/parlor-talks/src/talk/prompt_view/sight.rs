@@ -70,7 +70,7 @@ impl PromptSight<'_> {
 
     fn may_read_story(&self) -> Permission {
         let own_name = self.room.name_of(self.seat);
-        let mut stories = self.prompt.chat.iter().map(|chat| &chat.memories.story);
+        let mut stories = self.prompt.chat.iter().map(|chat| &chat.memories.recap);
         only_if(
             !stories.any(|story| story.missed_by.contains(&own_name)),
             "This may draw on lines that you didn't hear.",

@@ -30,7 +30,7 @@ impl TurnWriter<'_> {
         let Some(context) = turn_context(&runtime, room, turn) else {
             return Ok(None);
         };
-        let has_model = chat_model(&runtime, &context.me).is_some();
+        let has_model = chat_model(&runtime, &context.character).is_some();
         // The turn is already interrupted, before any of its text has been shown.
         if has_model && Meanwhile::of(room, turn).interruption("").is_some() {
             return Ok(None);
@@ -67,7 +67,7 @@ impl TurnWriter<'_> {
         }
 
         let listener_count = room.members.len() - 1;
-        let reader = HistoryReader::of(&runtime, &context.me, listener_count).await;
+        let reader = HistoryReader::of(&runtime, &context.character, listener_count).await;
         let span = HistorySpan::through(before - 1, runtime.engine.world(), reader);
         let lines = store
             .heard_lines(&heard_line_filter(&context, span))
@@ -108,18 +108,25 @@ impl TurnWriter<'_> {
         Ok(Some((prepared, privacy)))
     }
 
-    /// The prompt with which the speaker passes on the line `heard`. `None` if the speaker has been made to forget that line,
-    /// or if it may no longer be passed on.
+    /// The prompt with which the speaker passes on the line `heard`. `None` if the speaker has been made to forget that
+    /// line, or if it may no longer be passed on.
     async fn prepare_gossip(
         &self,
         runtime: Arc<WorldRuntime>,
         context: &TurnContext<'_>,
         heard: TalkLine,
     ) -> PortResult<Option<(PreparedAnswer, Privacy)>> {
-        let TurnContext { room, turn, .. } = context;
+        let TurnContext {
+            talk: room, turn, ..
+        } = context;
         let people = heard.account.into_iter().collect();
-        let forgetting =
-            Forgetting::load(&**self.store(), &room.world, &context.me.slug, people).await?;
+        let forgetting = Forgetting::load(
+            &**self.store(),
+            &room.world,
+            &context.character.slug,
+            people,
+        )
+        .await?;
         if forgetting.covers(&heard) || self.is_withheld(room, turn).await? {
             return Ok(None);
         }
@@ -141,7 +148,7 @@ impl TurnWriter<'_> {
             to: vec![room.name_of(turn.to)],
             player: context.player(),
             is_gossip_about_person: true,
-            ..Prompt::new(context.me.clone(), Purpose::Gossip(quote), dice)
+            ..Prompt::new(context.character.clone(), Purpose::Gossip(quote), dice)
         };
         prompt.add_card();
         Ok(Some((PreparedAnswer::new(runtime, prompt), Privacy::Open)))
@@ -150,7 +157,7 @@ impl TurnWriter<'_> {
 
 /// The strictest privacy of the author's note and the personas that a turn's prompt has, or `None` if it has neither.
 fn settings_privacy(context: &TurnContext<'_>) -> Option<Privacy> {
-    let room = context.room;
+    let room = context.talk;
     let note_privacy = room.note_for(&context.audience).map(|(_, privacy)| privacy);
     let personas_privacy = room
         .personas_for(&context.audience)
@@ -166,7 +173,7 @@ pub(in crate::talk) fn heard_line_filter(
     span: HistorySpan,
 ) -> HeardLineFilter {
     HeardLineFilter {
-        room: context.room.id,
+        room: context.talk.id,
         character: context.turn.speaker,
         listeners: Vec::new(),
         gossip_about: Vec::new(),
@@ -186,10 +193,10 @@ fn turn_context<'a>(
     room.member(turn.asker)?;
     let character = character_at(runtime, room, speaker)?;
     Some(TurnContext {
-        room,
+        talk: room,
         turn,
         speaker,
-        me: character,
+        character,
         audience: Hearers::seats_of(room, turn),
     })
 }

@@ -139,8 +139,8 @@ impl FeedService {
         Ok(())
     }
 
-    /// Has a bot read the posts of its timeline that it has not `seen`. The dice for that reader and post decide whether
-    /// it likes, reposts or answers each, and whether it follows the author afterwards.
+    /// Has a bot read the posts of its timeline that it has not `seen`. The dice for that reader and post decide
+    /// whether it likes, reposts or answers each, and whether it follows the author afterwards.
     async fn read(
         &self,
         character: &Arc<Character>,

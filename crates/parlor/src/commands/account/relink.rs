@@ -23,7 +23,8 @@ pub(crate) struct RelinkArgs {
     forget: bool,
 }
 
-/// Links the accounts of the address `--from` to the new address, or with `--forget` removes what is known of the old one.
+/// Links the accounts of the address `--from` to the new address, or with `--forget` removes what is known of the old
+/// one.
 pub(super) async fn run(
     config: &Config,
     store: &dyn Store,

@@ -65,7 +65,8 @@ pub(super) struct ArchiveWriter {
 }
 
 impl ArchiveWriter {
-    /// Begins an archive of `month` in `dir`, and locks that directory. The file has a temporary name until it is finished.
+    /// Begins an archive of `month` in `dir`, and locks that directory. The file has a temporary name until it is
+    /// finished.
     pub(super) async fn create(
         store: &dyn Store,
         month: Month,

@@ -128,8 +128,9 @@ pub(super) async fn restored_worlds(
     Ok(())
 }
 
-/// The ways in which the server has been started. Each key lists the worlds of one command line, separated by spaces, and
-/// its value those that were then opened on the page. Worlds in `files` that no key lists get a command of their own.
+/// The ways in which the server has been started. Each key lists the worlds of one command line, separated by spaces,
+/// and its value those that were then opened on the page. Worlds in `files` that no key lists get a command of their
+/// own.
 fn start_commands(
     data_dir: &Path,
     files: &BTreeMap<Slug, PathBuf>,

@@ -257,8 +257,8 @@ async fn into_postgres(
     Ok(!existing.is_empty())
 }
 
-/// Parlor's objects in the target database. Fails if the URL doesn't name the schema in which they are, or if they are to
-/// be replaced while a server runs on them.
+/// Parlor's objects in the target database. Fails if the URL doesn't name the schema in which they are, or if they are
+/// to be replaced while a server runs on them.
 async fn objects_to_replace(
     settings: &Settings,
     store: &PostgresStore,

@@ -86,8 +86,8 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     Ok(())
 }
 
-/// Whether a file that begins with `head` is a plain text. Unless `format` says so, it is if it has no known chat format
-/// and is not a zip.
+/// Whether a file that begins with `head` is a plain text. Unless `format` says so, it is if it has no known chat
+/// format and is not a zip.
 fn is_text(head: &[u8], format: FormatArg) -> anyhow::Result<bool> {
     match format {
         FormatArg::Text => Ok(true),

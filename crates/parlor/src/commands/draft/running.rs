@@ -30,8 +30,8 @@ pub(crate) struct RunFlags {
     pub(super) force: bool,
 }
 
-/// Prints the plan and its cost, and stops there with `--estimate`. Otherwise fills in the due parts and writes the world's
-/// file. A file with text that this draft didn't produce is replaced only with `--force`.
+/// Prints the plan and its cost, and stops there with `--estimate`. Otherwise fills in the due parts and writes the
+/// world's file. A file with text that this draft didn't produce is replaced only with `--force`.
 pub(super) async fn run(
     config: &Config,
     files: &DraftFiles,

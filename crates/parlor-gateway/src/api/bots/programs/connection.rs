@@ -40,8 +40,8 @@ impl BotConnection {
         let _ = self.sink.close().await;
     }
 
-    /// Greets the bot, and then serves it until either side ends the connection: renews its lease, delivers what is said to it,
-    /// and handles its requests. `Err` means that the connection was ended while doing one of those.
+    /// Greets the bot, and then serves it until either side ends the connection: renews its lease, delivers what is
+    /// said to it, and handles its requests. `Err` means that the connection was ended while doing one of those.
     async fn exchange_frames(
         &mut self,
         mut frames: SplitStream<WebSocket>,
@@ -134,7 +134,8 @@ impl BotConnection {
         }
     }
 
-    /// Carries out the request in a frame, and sends the reply. `Err` ends the connection, as it does after the bot has left.
+    /// Carries out the request in a frame, and sends the reply. `Err` ends the connection, as it does after the bot has
+    /// left.
     async fn handle_request(&mut self, text: &str) -> Result<(), Disconnect> {
         let parsed: Result<BotRequest, _> = serde_json::from_str(text);
         let answered_line = match &parsed {

@@ -209,7 +209,8 @@ impl CharacterQuery {
         })
     }
 
-    /// The characters that the viewer may find and that pass the query's filters, each with what the viewer may see of it.
+    /// The characters that the viewer may find and that pass the query's filters, each with what the viewer may see of
+    /// it.
     fn candidates<'a>(
         &self,
         viewer: &'a Viewer,

@@ -264,8 +264,8 @@ pub(crate) async fn import_session(
     }
 
     let now = state.auth.clock.now();
-    // If the caller names the members of a group, the file's speakers are matched to them. The notes tell the person about
-    // anything unexpected in the file.
+    // If the caller names the members of a group, the file's speakers are matched to them. The notes tell the person
+    // about anything unexpected in the file.
     let mut members = Vec::new();
     if let Some(id_list) = &query.members {
         let member_ids: Vec<_> = id_list.split(',').map(str::to_owned).collect();

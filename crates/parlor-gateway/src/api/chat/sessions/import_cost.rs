@@ -33,10 +33,10 @@ pub(crate) struct SummaryEstimate {
 
 impl From<ImportCost> for ImportEstimate {
     fn from(cost: ImportCost) -> Self {
-        let total = cost.memory + cost.story;
+        let total = cost.memory + cost.recap;
         Self {
             total: total.into(),
-            story: cost.story.into(),
+            story: cost.recap.into(),
             currency: total.is_price_published.then_some("USD"),
         }
     }

@@ -181,7 +181,8 @@ impl CaseShape {
 }
 
 impl CaseVerdict {
-    /// The outcome of an accusation, which reveals the truth and every secret. `notes` has the facts that the person has learned.
+    /// The outcome of an accusation, which reveals the truth and every secret. `notes` has the facts that the person
+    /// has learned.
     fn of(
         world: &World,
         mystery: &Mystery,

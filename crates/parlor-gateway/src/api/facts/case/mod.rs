@@ -74,7 +74,8 @@ fn player_of(world: &World, person: &Person) -> WorldPlayer {
     }
 }
 
-/// The person's case, with the facts that they have learned and their leads. `talk` is the talk that they are in, if any.
+/// The person's case, with the facts that they have learned and their leads. `talk` is the talk that they are in, if
+/// any.
 async fn case_response(
     app: &AppState,
     world: &World,

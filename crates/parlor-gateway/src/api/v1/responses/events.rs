@@ -42,7 +42,8 @@ impl ResponseEvents {
         }
     }
 
-    /// The response object with this status and output. Most fields echo the request, or have the value of an unused feature.
+    /// The response object with this status and output. Most fields echo the request, or have the value of an unused
+    /// feature.
     fn response(&self, status: &str, output: Value) -> Value {
         json!({
             "id": format!("resp_{}", self.header.id.simple()),

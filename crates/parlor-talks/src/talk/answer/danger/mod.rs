@@ -73,11 +73,11 @@ impl Answerer {
             return DangerFinding::default();
         };
 
-        let model = danger_model(runtime, talk.me);
+        let model = danger_model(runtime, talk.character);
         // For a talk whose prompts a content filter rejects, the question leaves out the story's premise.
         let make_question = |prompt: &Prompt| {
             let question = model.map(|_| DangerQuestion::about(runtime, talk, prompt));
-            if self.filtered_talks.contains(talk.id, &talk.me.slug) {
+            if self.filtered_talks.contains(talk.id, &talk.character.slug) {
                 question.map(DangerQuestion::without_premise)
             } else {
                 question
@@ -93,8 +93,8 @@ impl Answerer {
             return DangerFinding::from(verdict);
         }
 
-        // A doubtful match in a story is the latest unanswered line that would raise an alarm in real life. Where it may be meant
-        // seriously, it raises one here too, unless the model rules a danger out.
+        // A doubtful match in a story is the latest unanswered line that would raise an alarm in real life. Where it
+        // may be meant seriously, it raises one here too, unless the model rules a danger out.
         let doubtful = talk
             .unanswered()
             .iter()
@@ -134,7 +134,7 @@ impl Answerer {
             .side_checks
             .prepare(question, stored, doubtful.is_some());
 
-        if model.takes_one_call(talk.me) {
+        if model.takes_one_call(talk.character) {
             return run_check_first(check, prompt).await;
         }
         DangerFinding {

@@ -152,8 +152,8 @@ impl SideCheck {
         self.run().await
     }
 
-    /// Asks the model, and marks the line if it finds a danger. Returns the language for the help, or `None` if there is no
-    /// danger or no verdict.
+    /// Asks the model, and marks the line if it finds a danger. Returns the language for the help, or `None` if there
+    /// is no danger or no verdict.
     async fn run(self) -> Option<Arc<CrisisLanguage>> {
         let verdict = timeout(CHECK_TIMEOUT, self.question.ask())
             .await

@@ -21,7 +21,7 @@ use parlor_model::{AccountId, ConversationId, Slug};
 use parlor_ports::belongings::{Home, StoredRecoveryAttempt};
 use parlor_ports::catalogue::OwnedCharacter;
 use parlor_ports::companions::{RunawayRecord, companion_id};
-use parlor_ports::stories::StoredSummary;
+use parlor_ports::recaps::StoredRecap;
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 use uuid::Uuid;
@@ -97,7 +97,7 @@ struct ExportedSummary {
 
 impl ExportedSummaries {
     /// `None` if there are none.
-    pub(super) fn of(talk: ConversationId, summaries: Vec<StoredSummary>) -> Option<Self> {
+    pub(super) fn of(talk: ConversationId, summaries: Vec<StoredRecap>) -> Option<Self> {
         let items: Vec<_> = summaries
             .into_iter()
             .map(|summary| ExportedSummary {

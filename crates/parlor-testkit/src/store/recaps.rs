@@ -6,14 +6,14 @@ use super::sessions::{ann, append, begun, ben, id, told};
 use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::Talk;
 use parlor_model::{AccountId, ConversationId, LineEdit};
+use parlor_ports::recaps::RecapPoint;
 use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::store::Store;
-use parlor_ports::stories::StoryPoint;
 use std::sync::Arc;
 use uuid::Uuid;
 
-fn point(talk: ConversationId, through: u32) -> StoryPoint {
-    StoryPoint {
+fn point(talk: ConversationId, through: u32) -> RecapPoint {
+    RecapPoint {
         talk,
         digest: Uuid::from_u128(through.into()),
         outline: Uuid::from_u128((100 + through).into()),
@@ -31,31 +31,28 @@ fn amendment() -> LineEdit {
 /// Stores a summary for each of a talk's first three lines.
 async fn summarize(store: &Arc<dyn Store>, talk: ConversationId) {
     let goal = point(talk, 3);
-    store.begin_story(goal).await.expect("it can be begun");
+    store.begin_recap(goal).await.expect("it can be begun");
     assert!(summarized(store, talk).await.is_empty());
     for through in 1..=3 {
         assert_eq!(
             store
-                .keep_story(goal, point(talk, through), "So far.")
+                .keep_recap(goal, point(talk, through), "So far.")
                 .await,
             Ok(true)
         );
     }
-    assert_eq!(
-        store.story_summary(goal).await,
-        Ok(Some("So far.".to_owned()))
-    );
+    assert_eq!(store.recap_text(goal).await, Ok(Some("So far.".to_owned())));
 }
 
 async fn summarized(store: &Arc<dyn Store>, talk: ConversationId) -> Vec<u32> {
-    let points = store.story_points(&[talk]).await.expect("they can be read");
+    let points = store.recap_points(&[talk]).await.expect("they can be read");
     let mut orders: Vec<_> = points.iter().map(|point| point.through).collect();
     orders.sort_unstable();
     orders
 }
 
 /// A summary that was begun before a line changed is not stored either.
-pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
+pub async fn recaps_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     let appended = append(&store, (1..=3).map(|order| told(1, order)).collect()).await;
     summarize(&store, id(1)).await;
@@ -73,15 +70,12 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Sto
         .expect("it can be changed");
     assert_eq!(summarized(&store, id(1)).await, [1, 2, 3]);
 
-    assert_eq!(store.correct_story(point(id(1), 2), "Mine.").await, Ok(()));
+    assert_eq!(store.correct_recap(point(id(1), 2), "Mine.").await, Ok(()));
     assert_eq!(
-        store.story_summary(point(id(1), 2)).await,
+        store.recap_text(point(id(1), 2)).await,
         Ok(Some("Mine.".to_owned()))
     );
-    let stored = store
-        .story_summaries(id(1))
-        .await
-        .expect("they can be read");
+    let stored = store.recaps(id(1)).await.expect("they can be read");
     let stored: Vec<_> = stored
         .iter()
         .map(|one| (one.through, one.is_corrected))
@@ -98,7 +92,7 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Sto
     store.replace_line(&edit).await.expect("it can be changed");
     assert_eq!(
         store
-            .keep_story(point(id(1), 3), point(id(1), 2), "Late.")
+            .keep_recap(point(id(1), 3), point(id(1), 2), "Late.")
             .await,
         Ok(false)
     );
@@ -109,7 +103,7 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Sto
 }
 
 /// Ann owns the room, and Ben has said its second line.
-pub async fn summaries_of_a_story_go_with_the_lines_of_a_room(store: Arc<dyn Store>) {
+pub async fn recaps_go_with_the_lines_of_a_room(store: Arc<dyn Store>) {
     let mut room = Talk {
         revision: 2,
         ..room(&store).await

@@ -1,4 +1,4 @@
-//! Summaries of long talks. Triggers delete those that cover a line which is taken back.
+//! The recaps of long talks. Triggers delete those that cover a line which is taken back.
 
 use crate::database::Database;
 use crate::decode_fields;
@@ -8,14 +8,14 @@ use crate::statement::statements;
 use async_trait::async_trait;
 use parlor_model::ConversationId;
 use parlor_ports::PortResult;
-use parlor_ports::stories::{STORY_SUMMARIES_KEPT, StoredSummary, StoryPoint, StoryStore};
+use parlor_ports::recaps::{RECAPS_KEPT, RecapPoint, RecapStore, StoredRecap};
 
-/// No talk ever has more summaries under way than this, so any further unfinished ones have failed.
+/// No talk ever has more recaps under way than this, so any further unfinished ones have failed.
 const UNFINISHED_KEPT: u32 = 16;
 
 decode_fields! {
-    StoryPoint: talk, digest, outline, through;
-    StoredSummary: through, text, is_corrected;
+    RecapPoint: talk, digest, outline, through;
+    StoredRecap: through, text, is_corrected;
 }
 
 statements! {
@@ -23,17 +23,17 @@ statements! {
     TEXT = "SELECT text FROM story_summaries WHERE talk = $1 AND digest = $2 AND text <> ''";
     SUMMARIES = "SELECT through, text, is_corrected FROM story_summaries WHERE talk = $1 AND text <> ''
         ORDER BY through, digest";
-    /// Inserts a placeholder for a summary that is being written. An empty text marks it as unfinished.
+    /// Inserts a placeholder for a recap that is being written. An empty text marks it as unfinished.
     BEGIN = "INSERT INTO story_summaries (talk, digest, through, outline, text) SELECT $1, $2, $3, $4, ''
         WHERE EXISTS (SELECT 1 FROM sessions WHERE id = $1) OR EXISTS (SELECT 1 FROM rooms WHERE id = $1)
         ON CONFLICT (talk, digest) DO NOTHING";
-    /// Keeps the $2 unfinished summaries that reach furthest.
+    /// Keeps the $2 unfinished recaps that reach furthest.
     DROP_UNFINISHED = "DELETE FROM story_summaries WHERE talk = $1 AND digest IN
         (SELECT digest FROM story_summaries WHERE talk = $1 AND text = '' ORDER BY through DESC LIMIT ALL OFFSET $2)";
     /// Keeps the goal $2, and the $3 others that reach furthest.
     DROP_OLD = "DELETE FROM story_summaries WHERE talk = $1 AND digest IN
         (SELECT digest FROM story_summaries WHERE talk = $1 AND digest <> $2 ORDER BY through DESC LIMIT ALL OFFSET $3)";
-    /// Stores the summary $3, but only if the placeholder of the goal $2 is still there. Taking back a line deletes it.
+    /// Stores the recap $3, but only if the placeholder of the goal $2 is still there. Taking back a line deletes it.
     KEEP = "INSERT INTO story_summaries (talk, digest, through, text, outline)
         SELECT talk, $3, $4, $5, $6 FROM story_summaries WHERE talk = $1 AND digest = $2 FOR KEY SHARE
         ON CONFLICT (talk, digest) DO UPDATE SET text = excluded.text";
@@ -43,23 +43,23 @@ statements! {
 }
 
 #[async_trait]
-impl StoryStore for dyn Database {
-    async fn story_points(&self, talks: &[ConversationId]) -> PortResult<Vec<StoryPoint>> {
+impl RecapStore for dyn Database {
+    async fn recap_points(&self, talks: &[ConversationId]) -> PortResult<Vec<RecapPoint>> {
         self.rows("list the summaries of a story", query!(POINTS, each(talks)))
             .await
     }
 
-    async fn story_summary(&self, point: StoryPoint) -> PortResult<Option<String>> {
+    async fn recap_text(&self, point: RecapPoint) -> PortResult<Option<String>> {
         let find = query!(TEXT, point.talk, point.digest);
         self.row("read the summary of a story", find).await
     }
 
-    async fn story_summaries(&self, talk: ConversationId) -> PortResult<Vec<StoredSummary>> {
+    async fn recaps(&self, talk: ConversationId) -> PortResult<Vec<StoredRecap>> {
         self.rows("read the summaries of a story", query!(SUMMARIES, talk))
             .await
     }
 
-    async fn begin_story(&self, goal: StoryPoint) -> PortResult<()> {
+    async fn begin_recap(&self, goal: RecapPoint) -> PortResult<()> {
         let queries = vec![
             query!(DROP_UNFINISHED, goal.talk, UNFINISHED_KEPT),
             query!(BEGIN, goal.talk, goal.digest, goal.through, goal.outline),
@@ -68,14 +68,14 @@ impl StoryStore for dyn Database {
             .await
     }
 
-    async fn keep_story(
+    async fn keep_recap(
         &self,
-        goal: StoryPoint,
-        point: StoryPoint,
+        goal: RecapPoint,
+        point: RecapPoint,
         text: &str,
     ) -> PortResult<bool> {
         let queries = vec![
-            query!(DROP_OLD, goal.talk, goal.digest, STORY_SUMMARIES_KEPT - 1),
+            query!(DROP_OLD, goal.talk, goal.digest, RECAPS_KEPT - 1),
             query!(DROP_OUTDATED, goal.talk, point.outline, point.digest),
             query!(
                 KEEP,
@@ -91,8 +91,8 @@ impl StoryStore for dyn Database {
             .await
     }
 
-    async fn correct_story(&self, point: StoryPoint, text: &str) -> PortResult<()> {
-        let StoryPoint {
+    async fn correct_recap(&self, point: RecapPoint, text: &str) -> PortResult<()> {
+        let RecapPoint {
             talk,
             digest,
             outline,

@@ -1,4 +1,4 @@
-//! The lines of one talk that a summary of its story may be written from.
+//! The lines of one talk that its recap may be written from.
 
 use super::index::{IndexedLine, LineIndex};
 use super::respelling::is_respelling;
@@ -12,9 +12,9 @@ use std::hash::Hasher;
 use uuid::Uuid;
 
 impl LineIndex {
-    /// A talk's lines, oldest first, without those around a crisis. In role-play, words of danger that may belong to the
-    /// adventure don't count as one, unless a model has found the danger real.
-    pub fn story_lines(&self, talk: ConversationId, is_roleplay: bool) -> Vec<&IndexedLine> {
+    /// A talk's lines, oldest first, without those around a crisis. In role-play, words of danger that may belong to
+    /// the adventure don't count as one, unless a model has found the danger real.
+    pub fn recap_lines(&self, talk: ConversationId, is_roleplay: bool) -> Vec<&IndexedLine> {
         let lines: Vec<_> = self.lines_of(talk).collect();
         let has_crisis = lines.iter().any(|indexed| is_crisis(indexed, is_roleplay));
         // A crisis makes a run of lines unrecallable, and that whole run is dropped.
@@ -41,12 +41,12 @@ fn is_crisis(indexed: &IndexedLine, is_roleplay: bool) -> bool {
 
 /// Identifies a sequence of lines. It is stored, so it is the same on every system.
 #[derive(Debug, Clone, Default)]
-pub struct StoryDigest {
+pub struct RecapDigest {
     exact: SipHasher13,
     outline: SipHasher13,
 }
 
-impl StoryDigest {
+impl RecapDigest {
     /// Adds the greeting with this number, and the text that the talk's owner has given it, if any.
     pub fn add_greeting(&mut self, number: usize, edited: Option<&str>) {
         for digest in [&mut self.exact, &mut self.outline] {
@@ -87,8 +87,8 @@ fn text_digest(text: &str) -> u128 {
     SipHasher13::new().hash(text.as_bytes()).as_u128()
 }
 
-/// The edit that gives a line a new text and leaves its summaries in place. After a correction of spelling, they still count as
-/// written from it.
+/// The edit that gives a line a new text and leaves its summaries in place. After a correction of spelling, they still
+/// count as written from it.
 pub fn amendment(line: &TalkLine, text: String) -> LineEdit {
     let digest = if is_respelling(&line.text, &text) {
         line.changes

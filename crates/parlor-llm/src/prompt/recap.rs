@@ -1,4 +1,4 @@
-//! Builds the request for a summary of what has happened in a talk.
+//! Builds the request for a recap, which is a summary of what has happened in a talk.
 
 use super::chat::ChatLayout;
 use super::data::{self, SpeakerNames};
@@ -23,7 +23,7 @@ const TOKENS_PER_WORD: usize = 2;
 const WORD_TOKENS_MAX: usize = 8;
 
 /// The sizes for summarizing a story, which depend on the talk's prompt.
-pub(crate) struct StoryRequest<'a> {
+pub(crate) struct RecapRequest<'a> {
     prompt: &'a Prompt,
     /// The token budget that the talk's prompts have for the summary.
     pub(crate) summary_tokens: usize,
@@ -32,9 +32,9 @@ pub(crate) struct StoryRequest<'a> {
     reply_tokens: u32,
 }
 
-impl<'a> StoryRequest<'a> {
+impl<'a> RecapRequest<'a> {
     pub(crate) fn new(prompt: &'a Prompt, limits: &PromptLimits) -> Self {
-        let summary_tokens = ChatLayout::new(prompt, limits).story_tokens();
+        let summary_tokens = ChatLayout::new(prompt, limits).recap_tokens();
         // The summary counts twice: the old one is read, and the new one may be longer than the talk's replies may be.
         let budget =
             (limits.context_tokens_max as usize).saturating_sub(2 * summary_tokens + TASK_TOKENS);

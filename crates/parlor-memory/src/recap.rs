@@ -1,16 +1,16 @@
 //! Reads and writes recaps, which summarize the lines of a talk that no longer fit into its prompt.
 //!
 //! Lines are normally summarized in the background, shortly before they leave the prompt. After a deleted line,
-//! an import or a loaded save, the summary is missing when it is needed, and the answer waits for it.
+//! an import or a loaded save, the recap is missing when it is needed, and the answer waits for it.
 
 use super::TurnRecall;
-use super::story_plan::{DueStory, StoryBounds, StoryPlan};
+use super::recap_plan::{DueRecap, RecapBounds, RecapPlan};
 use super::summary::{CALLS_MAX, REFUSALS_MAX};
 use crate::turn::chat_model;
 use parking_lot::Mutex;
 use parlor_model::{AnswerState, ConversationId};
 use parlor_ports::PortResult;
-use parlor_ports::stories::StoryStore;
+use parlor_ports::recaps::RecapStore;
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::{ChatModel, SummarySubject};
 use parlor_world::Prompt;
@@ -20,9 +20,9 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-/// The longest that an answer waits for a missing or outdated summary.
-const STORY_WAIT_MAX: Duration = Duration::from_secs(15);
-/// If the model takes one call at a time, an answer also waits for the summary call that is under way, because it would
+/// The longest that an answer waits for a missing or outdated recap.
+const RECAP_WAIT_MAX: Duration = Duration::from_secs(15);
+/// If the model takes one call at a time, an answer also waits for the recap call that is under way, because it would
 /// only queue behind that call. This limit applies when other people's answers keep that call from running.
 const CALL_WAIT_MAX: Duration = Duration::from_secs(600);
 /// The number of talks whose setbacks are remembered.
@@ -30,17 +30,17 @@ const SETBACKS_MAX: usize = 10_000;
 /// Stands for lines that the model has refused to summarize.
 const GAP: &str = "(A part of the story is missing here.)";
 
-pub(crate) struct StoryWriter {
-    store: Arc<dyn StoryStore>,
+pub(crate) struct RecapWriter {
+    store: Arc<dyn RecapStore>,
     /// The talks that are being summarized.
-    writing: Mutex<HashMap<ConversationId, StoryWork>>,
-    /// No answer in these talks waits for a summary, until one has caught up.
-    setbacks: Mutex<HashMap<ConversationId, StorySetback>>,
+    writing: Mutex<HashMap<ConversationId, RecapWork>>,
+    /// No answer in these talks waits for a recap, until one has caught up.
+    setbacks: Mutex<HashMap<ConversationId, RecapSetback>>,
 }
 
-/// A summary that is being written.
+/// A recap that is being written.
 #[derive(Clone, Default)]
-pub(crate) struct StoryWork {
+pub(crate) struct RecapWork {
     /// Cancelled when the work ends.
     ended: CancellationToken,
     /// Ends the work after its current call. The rest follows the next answer.
@@ -48,17 +48,17 @@ pub(crate) struct StoryWork {
 }
 
 #[derive(Debug, Clone, Copy, Default)]
-struct StorySetback {
+struct RecapSetback {
     /// How often in a row the next lines were refused.
     refusals: u32,
     /// How often the model was too slow. Each time halves the number of lines in a call.
     timeouts: u32,
 }
 
-/// The answer that a summary is wanted for.
-pub(crate) struct StoryNeed<'a> {
+/// The answer that a recap is wanted for.
+pub(crate) struct RecapNeed<'a> {
     pub(crate) recall: &'a Arc<TurnRecall>,
-    pub(crate) bounds: StoryBounds,
+    pub(crate) bounds: RecapBounds,
     pub(crate) runtime: &'a Arc<WorldRuntime>,
     pub(crate) prompt: &'a Prompt,
     /// False if the answer must not be delayed until a missing recap is written.
@@ -67,8 +67,8 @@ pub(crate) struct StoryNeed<'a> {
     pub(crate) takes_one_call: bool,
 }
 
-impl StoryWriter {
-    pub(crate) fn new(store: Arc<dyn StoryStore>) -> Self {
+impl RecapWriter {
+    pub(crate) fn new(store: Arc<dyn RecapStore>) -> Self {
         Self {
             store,
             writing: Mutex::default(),
@@ -76,13 +76,14 @@ impl StoryWriter {
         }
     }
 
-    /// Returns the plan for a prompt, with the text of its recap. If the recap is missing or outdated, this starts writing
-    /// it and waits for a limited time.
-    pub(crate) async fn for_prompt(self: &Arc<Self>, need: StoryNeed<'_>) -> PortResult<StoryPlan> {
+    /// Returns the plan for a prompt, with the text of its recap. If the recap is missing or outdated, this starts
+    /// writing it and waits for a limited time.
+    pub(crate) async fn for_prompt(self: &Arc<Self>, need: RecapNeed<'_>) -> PortResult<RecapPlan> {
         let talk = need.recall.in_sight.talk;
         let mut plan = self.plan_after_catching_up(&need).await?;
 
-        // A model that takes one call at a time would queue the answer behind the recap's call, so that call is awaited.
+        // A model that takes one call at a time would queue the answer behind the recap's call, so that call is
+        // awaited.
         let under_way = self.writing.lock().get(&talk).cloned();
         if let Some(work) = under_way
             && plan.is_behind
@@ -95,27 +96,28 @@ impl StoryWriter {
             plan = self.plan(&need).await?;
         }
 
-        // The placeholder is stored now, so that taking a line back meanwhile voids the recap that will be written later.
+        // The placeholder is stored now, so that taking a line back meanwhile voids the recap that will be written
+        // later.
         if let Some(due) = plan.due.as_ref() {
-            self.store.begin_story(due.goal()).await?;
+            self.store.begin_recap(due.goal()).await?;
         }
         if let Some(point) = plan.usable {
-            match self.store.story_summary(point).await? {
-                Some(text) => plan.story.text = text,
-                None => plan.story.has_gap = true,
+            match self.store.recap_text(point).await? {
+                Some(text) => plan.recap.text = text,
+                None => plan.recap.has_gap = true,
             }
         }
         Ok(plan)
     }
 
     /// Plans the recap for a prompt. If that is behind and the answer may wait, the due lines are summarized first, for
-    /// at most [`STORY_WAIT_MAX`]. No answer waits in a talk that has a setback.
+    /// at most [`RECAP_WAIT_MAX`]. No answer waits in a talk that has a setback.
     async fn plan_after_catching_up(
         self: &Arc<Self>,
-        need: &StoryNeed<'_>,
-    ) -> PortResult<StoryPlan> {
+        need: &RecapNeed<'_>,
+    ) -> PortResult<RecapPlan> {
         let talk = need.recall.in_sight.talk;
-        let deadline = Instant::now() + STORY_WAIT_MAX;
+        let deadline = Instant::now() + RECAP_WAIT_MAX;
         let mut plan = self.plan(need).await?;
 
         // There are two rounds, because the first may find the talk being summarized for other listeners, and only wait
@@ -130,7 +132,7 @@ impl StoryWriter {
             let Some(due) = plan.due.take() else {
                 break;
             };
-            self.store.begin_story(due.goal()).await?;
+            self.store.begin_recap(due.goal()).await?;
             let work = self.start(Arc::new(due), need.runtime, need.prompt);
             if timeout_at(deadline, work.ended.cancelled()).await.is_err() {
                 // Even an empty setback keeps later answers from waiting.
@@ -141,16 +143,16 @@ impl StoryWriter {
         Ok(plan)
     }
 
-    /// Works out the plan from the stored summaries. A branch can use those of the talks that it comes from, as far as
+    /// Works out the plan from the stored recaps. A branch can use those of the talks that it comes from, as far as
     /// it has their lines.
-    async fn plan(&self, need: &StoryNeed<'_>) -> PortResult<StoryPlan> {
+    async fn plan(&self, need: &RecapNeed<'_>) -> PortResult<RecapPlan> {
         let mut talks = Vec::new();
         if let Some(current) = &need.recall.reading.search.current_talk {
-            talks.clone_from(&current.room.state.branched_from);
-            talks.push(current.room.id);
+            talks.clone_from(&current.talk.state.branched_from);
+            talks.push(current.talk.id);
         }
 
-        let stored = self.store.story_points(&talks).await?;
+        let stored = self.store.recap_points(&talks).await?;
         let bounds = need.bounds;
         let calendar = need
             .prompt
@@ -160,19 +162,19 @@ impl StoryWriter {
             .unwrap_or_default();
         need.recall
             .with_choice(None, move |choice| {
-                StoryPlan::of(choice.reach, bounds, &calendar, &stored)
+                RecapPlan::of(choice.reach, bounds, &calendar, &stored)
             })
             .await
     }
 
-    /// Summarizes lines in the background, unless the talk is being summarized already. Returns the work that is under way
-    /// in either case. A failure is retried after the next answer.
+    /// Summarizes lines in the background, unless the talk is being summarized already. Returns the work that is under
+    /// way in either case. A failure is retried after the next answer.
     pub(crate) fn start(
         self: &Arc<Self>,
-        due: Arc<DueStory>,
+        due: Arc<DueRecap>,
         runtime: &Arc<WorldRuntime>,
         prompt: &Prompt,
-    ) -> StoryWork {
+    ) -> RecapWork {
         let talk = due.goal().talk;
         let mut writing = self.writing.lock();
         if let Some(work) = writing.get(&talk) {
@@ -202,11 +204,11 @@ impl StoryWriter {
         work
     }
 
-    /// Adds the due lines to the recap with at most [`CALLS_MAX`] calls, and stores it after each. It stops early if the work
-    /// is `paused`, if the model refuses, or if one of the lines has changed meanwhile.
+    /// Adds the due lines to the recap with at most [`CALLS_MAX`] calls, and stores it after each. It stops early if
+    /// the work is `paused`, if the model refuses, or if one of the lines has changed meanwhile.
     async fn write(
         &self,
-        due: &DueStory,
+        due: &DueRecap,
         model: &dyn ChatModel,
         prompt: &Prompt,
         paused: &CancellationToken,
@@ -228,7 +230,7 @@ impl StoryWriter {
             };
             summarized_count += count;
             let reached = due.points[summarized_count - 1];
-            let was_stored = self.store.keep_story(goal, reached, &summary).await?;
+            let was_stored = self.store.keep_recap(goal, reached, &summary).await?;
             if !was_stored {
                 return Ok(());
             }
@@ -243,28 +245,28 @@ impl StoryWriter {
         Ok(())
     }
 
-    /// The stored text to which the due lines are to be added, and how many of them it covers already, since earlier work
-    /// may have got further. `None` if the recap that they were to extend is no longer stored.
-    async fn recap_to_extend(&self, due: &DueStory) -> PortResult<Option<(String, usize)>> {
-        let stored = self.store.story_points(&[due.goal().talk]).await?;
+    /// The stored text to which the due lines are to be added, and how many of them it covers already, since earlier
+    /// work may have got further. `None` if the recap that they were to extend is no longer stored.
+    async fn recap_to_extend(&self, due: &DueRecap) -> PortResult<Option<(String, usize)>> {
+        let stored = self.store.recap_points(&[due.goal().talk]).await?;
         let summarized_count = due
             .points
             .iter()
             .rposition(|point| stored.contains(point))
             .map_or(0, |last| last + 1);
         let text = match due.points[..summarized_count].last().or(due.base.as_ref()) {
-            Some(base) => self.store.story_summary(*base).await?,
+            Some(base) => self.store.recap_text(*base).await?,
             None => Some(String::new()),
         };
         Ok(text.map(|text| (text, summarized_count)))
     }
 
-    /// Adds the next lines after the first `summarized_count` to a summary, with one call. Returns how many, or `None`
+    /// Adds the next lines after the first `summarized_count` to a recap, with one call. Returns how many, or `None`
     /// if the model has refused and is to be asked again later.
     async fn extend_summary(
         &self,
         summary: &mut String,
-        due: &DueStory,
+        due: &DueRecap,
         summarized_count: usize,
         model: &dyn ChatModel,
         prompt: &Prompt,
@@ -273,13 +275,13 @@ impl StoryWriter {
         let setback = self.setbacks.lock().get(&talk).copied().unwrap_or_default();
         let remaining_lines = &due.lines[summarized_count..];
         let capacity = model
-            .summary_capacity(prompt, SummarySubject::Story, remaining_lines)
+            .summary_capacity(prompt, SummarySubject::Recap, remaining_lines)
             .await;
         // Each timeout halves the number of lines.
         let lines = &remaining_lines[..capacity.unbounded_shr(setback.timeouts).max(1)];
 
         let result = model
-            .summarize(prompt, SummarySubject::Story, summary, lines)
+            .summarize(prompt, SummarySubject::Recap, summary, lines)
             .await;
         match result {
             Ok(new_summary) => *summary = new_summary,
@@ -304,13 +306,13 @@ impl StoryWriter {
         // If the provider has found the request too long, it was sent again with fewer of the lines.
         Ok(Some(
             model
-                .summary_capacity(prompt, SummarySubject::Story, lines)
+                .summary_capacity(prompt, SummarySubject::Recap, lines)
                 .await,
         ))
     }
 
     /// Records that a talk has a setback, and applies `change` to its counts.
-    fn note_setback(&self, talk: ConversationId, change: impl FnOnce(&mut StorySetback)) {
+    fn note_setback(&self, talk: ConversationId, change: impl FnOnce(&mut RecapSetback)) {
         let mut setbacks = self.setbacks.lock();
         if setbacks.len() >= SETBACKS_MAX {
             setbacks.clear();

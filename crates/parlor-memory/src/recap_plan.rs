@@ -1,9 +1,9 @@
-//! Finds the summary of a talk's earlier lines that a prompt may use, and the lines that no summary covers yet.
+//! Finds the recap of a talk's earlier lines that a prompt may use, and the lines that no recap covers yet.
 //!
-//! A summary is used only if it was written from exactly the lines that this prompt may have, which its digest shows. So
+//! A recap is used only if it was written from exactly the lines that this prompt may have, which its digest shows. So
 //! an edit, a withheld answer, a loaded save or a listener who must not hear a whisper needs no rule of its own here.
-//! The one exception is a story that one person plays alone: there, a summary of the same lines before an edit serves if a
-//! new one isn't written in time.
+//! The one exception is a story that one person plays alone: there, a recap of the same lines before an edit serves if
+//! a new one isn't written in time.
 
 use super::reach::{MemoryReach, hearers};
 use super::search::CurrentTalk;
@@ -13,11 +13,11 @@ use foldhash::HashMap;
 use parlor_model::talks::story_date::{StoryCalendar, StoryDate};
 use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, MessageKind, Name};
-use parlor_ports::stories::StoryPoint;
-use parlor_ranking::StoryDigest;
+use parlor_ports::recaps::RecapPoint;
+use parlor_ranking::RecapDigest;
 use parlor_services::dialect::MemoryBudget;
 use parlor_world::PromptLine;
-use parlor_world::prompt::PromptStory;
+use parlor_world::prompt::PromptRecap;
 use uuid::Uuid;
 
 /// If more than this has never been summarized, as after the import of a very long chat, the oldest lines are skipped.
@@ -28,7 +28,7 @@ const GREETING_ORDER: u32 = 0;
 
 /// Which lines a recap has to cover.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct StoryBounds {
+pub(crate) struct RecapBounds {
     /// The lines before this order are not in the prompt.
     in_sight_from: u32,
     /// The lines before this order will soon not be.
@@ -36,9 +36,9 @@ pub(crate) struct StoryBounds {
     is_roleplay: bool,
 }
 
-impl StoryBounds {
-    /// `None` if the whole talk fits into the prompt, and will for a while. In the prompt, `greetings` lines come before
-    /// those of the history.
+impl RecapBounds {
+    /// `None` if the whole talk fits into the prompt, and will for a while. In the prompt, `greetings` lines come
+    /// before those of the history.
     pub(crate) fn of(
         history: &TalkHistory,
         greetings: usize,
@@ -64,31 +64,31 @@ impl StoryBounds {
 }
 
 #[derive(Default)]
-pub(crate) struct StoryPlan {
-    /// The summary for this prompt.
-    pub(crate) usable: Option<StoryPoint>,
-    /// What the prompt needs to know about that summary, without its text.
-    pub(crate) story: PromptStory,
-    /// True if the summary is missing, incomplete, or from before an edit.
+pub(crate) struct RecapPlan {
+    /// The recap for this prompt.
+    pub(crate) usable: Option<RecapPoint>,
+    /// What the prompt needs to know about that recap, without its text.
+    pub(crate) recap: PromptRecap,
+    /// True if the recap is missing, incomplete, or from before an edit.
     pub(crate) is_behind: bool,
-    pub(crate) due: Option<DueStory>,
+    pub(crate) due: Option<DueRecap>,
 }
 
 /// Lines that are to be summarized.
-pub(crate) struct DueStory {
-    /// The summary of all that came before them.
-    pub(crate) base: Option<StoryPoint>,
+pub(crate) struct DueRecap {
+    /// The recap of all that came before them.
+    pub(crate) base: Option<RecapPoint>,
     /// Oldest first, and never empty.
     pub(crate) lines: Vec<PromptLine>,
-    /// For each line, the summary that would end with it.
-    pub(crate) points: Vec<StoryPoint>,
+    /// For each line, the recap that would end with it.
+    pub(crate) points: Vec<RecapPoint>,
 }
 
 /// A line that a recap may cover, with the recap that would end there.
 struct CoverableLine<'a> {
     from: Name,
     words: CoverableWords<'a>,
-    point: StoryPoint,
+    point: RecapPoint,
 }
 
 enum CoverableWords<'a> {
@@ -96,13 +96,13 @@ enum CoverableWords<'a> {
     Line(&'a TalkLine),
 }
 
-impl StoryPlan {
+impl RecapPlan {
     /// Chooses among the `stored` recaps the one for this prompt, and finds the lines that have to be summarized next.
     pub(crate) fn of(
         reach: &MemoryReach<'_>,
-        bounds: StoryBounds,
+        bounds: RecapBounds,
         calendar: &StoryCalendar,
-        stored: &[StoryPoint],
+        stored: &[RecapPoint],
     ) -> Self {
         let Some(current) = &reach.reading.search.current_talk else {
             return Self::default();
@@ -113,13 +113,13 @@ impl StoryPlan {
         let soon_out_of_sight =
             lines.partition_point(|line| line.point.through < bounds.staying_from);
 
-        let valid = valid_recaps(&lines, stored, current.room.id);
+        let valid = valid_recaps(&lines, stored, current.talk.id);
         let covered = valid.last().map_or(0, |(count, _)| *count);
         let is_behind = covered < out_of_sight;
 
         let world = &reach.reading.search.world;
-        let outdated = if is_behind && world.is_solo_story(&current.room) {
-            recap_from_before_edit(&lines, stored, current.room.id)
+        let outdated = if is_behind && world.is_solo_story(&current.talk) {
+            recap_from_before_edit(&lines, stored, current.talk.id)
                 .filter(|(count, _)| *count > covered)
         } else {
             None
@@ -133,24 +133,25 @@ impl StoryPlan {
         let base = valid.last().map(|(_, point)| *point);
         Self {
             usable: usable.map(|(_, point)| *point),
-            story: PromptStory {
+            recap: PromptRecap {
                 has_gap: summarized < out_of_sight,
                 ..hearing_of(current, &lines[..summarized])
             },
             is_behind,
             due: (covered < soon_out_of_sight)
-                .then(|| DueStory::of(&current.room, calendar, base, &lines[covered..goal])),
+                .then(|| DueRecap::of(&current.talk, calendar, base, &lines[covered..goal])),
         }
     }
 }
 
-/// The `stored` recaps whose digest shows that they were written from exactly the first of these `lines`. Each comes with
-/// the number of lines that it covers, the shortest first. They belong to `talk` or to a talk from which it branches.
+/// The `stored` recaps whose digest shows that they were written from exactly the first of these `lines`. Each comes
+/// with the number of lines that it covers, the shortest first. They belong to `talk` or to a talk from which it
+/// branches.
 fn valid_recaps(
     lines: &[CoverableLine<'_>],
-    stored: &[StoryPoint],
+    stored: &[RecapPoint],
     talk: ConversationId,
-) -> Vec<(usize, StoryPoint)> {
+) -> Vec<(usize, RecapPoint)> {
     let (own_points, inherited_points): (Vec<_>, Vec<_>) =
         stored.iter().partition(|point| point.talk == talk);
     let own_valid = matching_summaries(lines, &own_points, |point| point.digest);
@@ -163,23 +164,23 @@ fn valid_recaps(
     valid
 }
 
-/// A recap of `talk` that was written from these lines before they were edited, with the number of lines that it covers.
-/// Only the one that reaches furthest is returned, because the others can be from before earlier edits.
+/// A recap of `talk` that was written from these lines before they were edited, with the number of lines that it
+/// covers. Only the one that reaches furthest is returned, because the others can be from before earlier edits.
 fn recap_from_before_edit(
     lines: &[CoverableLine<'_>],
-    stored: &[StoryPoint],
+    stored: &[RecapPoint],
     talk: ConversationId,
-) -> Option<(usize, StoryPoint)> {
+) -> Option<(usize, RecapPoint)> {
     let own_points: Vec<_> = stored.iter().filter(|point| point.talk == talk).collect();
     matching_summaries(lines, &own_points, |point| point.outline).pop()
 }
 
-/// The shortest of the `candidates` that covers all the lines that are out of sight, or else the one that reaches furthest.
-/// They must come shortest first. `None` if no line is out of sight.
+/// The shortest of the `candidates` that covers all the lines that are out of sight, or else the one that reaches
+/// furthest. They must come shortest first. `None` if no line is out of sight.
 fn best_recap<'a>(
-    mut candidates: impl DoubleEndedIterator<Item = &'a (usize, StoryPoint)> + Clone,
+    mut candidates: impl DoubleEndedIterator<Item = &'a (usize, RecapPoint)> + Clone,
     out_of_sight: usize,
-) -> Option<&'a (usize, StoryPoint)> {
+) -> Option<&'a (usize, RecapPoint)> {
     if out_of_sight == 0 {
         return None;
     }
@@ -192,9 +193,9 @@ fn best_recap<'a>(
 /// The recaps that have the same `key` as one of the lines, each with the number of lines that it covers.
 fn matching_summaries(
     lines: &[CoverableLine<'_>],
-    stored: &[&StoryPoint],
-    key: fn(&StoryPoint) -> Uuid,
-) -> Vec<(usize, StoryPoint)> {
+    stored: &[&RecapPoint],
+    key: fn(&RecapPoint) -> Uuid,
+) -> Vec<(usize, RecapPoint)> {
     let stored: HashMap<_, _> = stored.iter().map(|point| (key(point), **point)).collect();
     (1..)
         .zip(lines)
@@ -208,7 +209,7 @@ fn coverable_lines<'a>(
     current: &CurrentTalk,
     is_roleplay: bool,
 ) -> Vec<CoverableLine<'a>> {
-    let talk = &current.room;
+    let talk = &current.talk;
     let world = &reach.reading.search.world;
     // A chat that has just become a room may still be in the index of chats, which comes after those of rooms.
     let Some((index, first)) = reach
@@ -219,7 +220,7 @@ fn coverable_lines<'a>(
         return Vec::new();
     };
 
-    let mut digest = StoryDigest::default();
+    let mut digest = RecapDigest::default();
     let mut lines = Vec::new();
 
     // The greeting is not a stored line. The speaker has heard it if they have heard the first one.
@@ -232,12 +233,12 @@ fn coverable_lines<'a>(
             lines.push(CoverableLine {
                 from: talk.name_of(seat),
                 words: CoverableWords::Greeting(text),
-                point: story_point(talk.id, &digest, GREETING_ORDER),
+                point: recap_point(talk.id, &digest, GREETING_ORDER),
             });
         }
     }
 
-    for indexed in index.story_lines(talk.id, is_roleplay) {
+    for indexed in index.recap_lines(talk.id, is_roleplay) {
         let line = &indexed.line;
         if !line.changes.skips_summaries && reach.may_be_in_recap(current, line) {
             let from = talk.name_at(line.seat, line.at);
@@ -245,15 +246,15 @@ fn coverable_lines<'a>(
             lines.push(CoverableLine {
                 from,
                 words: CoverableWords::Line(line),
-                point: story_point(talk.id, &digest, line.order),
+                point: recap_point(talk.id, &digest, line.order),
             });
         }
     }
     lines
 }
 
-fn story_point(talk: ConversationId, digest: &StoryDigest, through: u32) -> StoryPoint {
-    StoryPoint {
+fn recap_point(talk: ConversationId, digest: &RecapDigest, through: u32) -> RecapPoint {
+    RecapPoint {
         talk,
         digest: digest.value(),
         outline: digest.outline(),
@@ -262,29 +263,29 @@ fn story_point(talk: ConversationId, digest: &StoryDigest, through: u32) -> Stor
 }
 
 /// How private a recap of these lines is, and who has missed some of them.
-fn hearing_of(current: &CurrentTalk, lines: &[CoverableLine<'_>]) -> PromptStory {
-    let mut story = PromptStory::default();
+fn hearing_of(current: &CurrentTalk, lines: &[CoverableLine<'_>]) -> PromptRecap {
+    let mut recap = PromptRecap::default();
     for coverable in lines {
         let CoverableWords::Line(line) = coverable.words else {
             continue;
         };
-        story.privacy = story.privacy.max(Some(hearers(current).privacy(line)));
+        recap.privacy = recap.privacy.max(Some(hearers(current).privacy(line)));
         if let Some(mark) = hearers(current).mark(line) {
             if mark.is_secret {
-                story.secret_from.extend(mark.missed_by.iter().cloned());
+                recap.secret_from.extend(mark.missed_by.iter().cloned());
             }
-            story.missed_by.extend(mark.missed_by);
+            recap.missed_by.extend(mark.missed_by);
         }
     }
-    story
+    recap
 }
 
-impl DueStory {
+impl DueRecap {
     /// The newest of these lines, up to [`UNSUMMARIZED_BYTES_MAX`], as the model is to read them.
     fn of(
         talk: &Talk,
         calendar: &StoryCalendar,
-        base: Option<StoryPoint>,
+        base: Option<RecapPoint>,
         coverable_lines: &[CoverableLine<'_>],
     ) -> Self {
         let mut bytes = 0;
@@ -313,8 +314,8 @@ impl DueStory {
         }
     }
 
-    /// The summary that covers all these lines.
-    pub(crate) fn goal(&self) -> StoryPoint {
+    /// The recap that covers all these lines.
+    pub(crate) fn goal(&self) -> RecapPoint {
         self.points[self.points.len() - 1]
     }
 }
