@@ -97,7 +97,7 @@ impl Characters {
         if is_stored
             && let Err(error) = self
                 .store
-                .keep_thumbnail(
+                .save_thumbnail(
                     &world.name,
                     &character.slug,
                     character.card_version,

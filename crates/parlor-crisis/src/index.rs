@@ -149,7 +149,7 @@ impl PhraseIndex {
     /// For each list, the passages that contain one of its keys.
     fn passages_by_list(&self, text: &TextKeys) -> Vec<Passages> {
         let mut by_list = vec![0; self.phrases_by_list.len()];
-        for (key, passages) in text.all() {
+        for (key, passages) in text.iter() {
             for list in self.lists_by_key.get(&key).into_iter().flatten() {
                 by_list[*list as usize] |= passages;
             }

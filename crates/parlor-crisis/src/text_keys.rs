@@ -1,5 +1,7 @@
 //! Records where in a text the keys of phrases occur. A long text contains nearly every key somewhere, but few phrases
 //! have all their keys in one sentence, and a phrase only needs to be tried in such a sentence.
+//!
+//! A key is a run of up to [`KEY_LETTERS`] letters. A masked letter is one that the writer has hidden, as in `k*ll`.
 
 use super::key::{KEY_LETTERS, Key};
 use super::letters::{Gap, Letters};
@@ -50,8 +52,8 @@ impl TextKeys {
         }
     }
 
-    /// Every key as the text writes it, with the passages that contain it.
-    pub(super) fn all(&self) -> impl Iterator<Item = (Key, Passages)> {
+    /// Every key in the text, with the passages that contain it. Masked letters are not expanded.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (Key, Passages)> {
         self.passages_by_key
             .iter()
             .map(|(key, passages)| (*key, *passages))

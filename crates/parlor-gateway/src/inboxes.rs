@@ -64,7 +64,7 @@ fn has_listed_inbox(world: &World, character: &Character) -> bool {
         // If inboxes belong to places, a character with a home uses that place's inbox.
         InboxKind::Place => world.home_of(character).is_none(),
         // Conversation inboxes are listed separately, from the current state.
-        InboxKind::Conversation => character.inbox.is_some(),
+        InboxKind::Conversation => character.has_dedicated_inbox(),
         InboxKind::Character | InboxKind::Shared => true,
     }
 }

@@ -112,7 +112,7 @@ impl AcceptedSize {
     }
 
     /// The most that the provider is expected to count for a prompt of this estimate.
-    pub(super) fn as_counted(&self, prompt: usize, now: DateTime<Utc>) -> usize {
+    pub(super) fn expected_provider_count(&self, prompt: usize, now: DateTime<Utc>) -> usize {
         percent(saturating_u32(prompt), self.counted_percent(now)) as usize
     }
 
@@ -325,7 +325,7 @@ mod tests {
         size.note_accepted(1_000, 1_530, NOW);
         size.note_accepted(1_000, 800, NOW);
         assert_eq!(size.context_tokens(Some(8_000), NOW), Some(5_000));
-        assert_eq!(size.as_counted(5_000, NOW), 8_000);
+        assert_eq!(size.expected_provider_count(5_000, NOW), 8_000);
         assert_eq!(
             size.context_tokens(Some(8_000), NOW + STATED_FOR),
             Some(8_000)

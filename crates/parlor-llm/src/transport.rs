@@ -261,8 +261,13 @@ impl Transport {
         let mut plan = RequestPlan::new(request, settings);
 
         let mut learned = self.learned.lock();
-        plan.counted_tokens = learned.size.as_counted(plan.prompt_tokens, now);
-        plan.waits_for_reasoning = learned.settings.reasoning(request.kind).is_waited_for();
+        plan.expected_provider_tokens = learned
+            .size
+            .expected_provider_count(plan.prompt_tokens, now);
+        plan.waits_for_reasoning = learned
+            .settings
+            .reasoning(request.kind)
+            .cannot_reason_less();
         if learned.settings.has_no_system_role {
             plan.put_system_into_first_turn();
         }
@@ -312,8 +317,9 @@ impl Transport {
         let reasoning_tokens = plan
             .reasoning_tokens()
             .min(plan.request.reasoning_budget.needed);
-        let needed =
-            plan.counted_tokens + plan.request.tokens_out_max as usize + reasoning_tokens as usize;
+        let needed = plan.expected_provider_tokens
+            + plan.request.tokens_out_max as usize
+            + reasoning_tokens as usize;
         let window = self.learned.lock().window.choose(
             needed,
             plan.request.configured_context,

@@ -112,7 +112,7 @@ async fn change_memory(
     for _ in 0..CHANGE_TRIES_MAX {
         let memory = change(store.memory(acquaintance).await?);
         if store
-            .keep_memory(acquaintance, &memory, ReplacedText::Erase)
+            .save_memory(acquaintance, &memory, ReplacedText::Erase)
             .await?
         {
             return Ok(());

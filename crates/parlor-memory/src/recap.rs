@@ -25,7 +25,7 @@ const RECAP_WAIT_MAX: Duration = Duration::from_secs(15);
 /// If the model takes one call at a time, an answer also waits for the recap call that is under way, because it would
 /// only queue behind that call. This limit applies when other people's answers keep that call from running.
 const CALL_WAIT_MAX: Duration = Duration::from_secs(600);
-/// The number of talks whose setbacks are remembered.
+/// When this many talks have setbacks, all of them are forgotten, which bounds the memory that they take.
 const SETBACKS_MAX: usize = 10_000;
 /// Stands for lines that the model has refused to summarize.
 const GAP: &str = "(A part of the story is missing here.)";
@@ -34,7 +34,7 @@ pub(crate) struct RecapWriter {
     store: Arc<dyn RecapStore>,
     /// The talks that are being summarized.
     writing: Mutex<HashMap<ConversationId, RecapWork>>,
-    /// No answer in these talks waits for a recap, until one has caught up.
+    /// The talks whose recap has fallen behind. Their answers don't wait for the recap until it has caught up.
     setbacks: Mutex<HashMap<ConversationId, RecapSetback>>,
 }
 
@@ -135,8 +135,7 @@ impl RecapWriter {
             self.store.begin_recap(due.goal()).await?;
             let work = self.start(Arc::new(due), need.runtime, need.prompt);
             if timeout_at(deadline, work.ended.cancelled()).await.is_err() {
-                // Even an empty setback keeps later answers from waiting.
-                self.note_setback(talk, |_| ());
+                self.mark_behind(talk);
             }
             plan = self.plan(need).await?;
         }
@@ -230,17 +229,16 @@ impl RecapWriter {
             };
             summarized_count += count;
             let reached = due.points[summarized_count - 1];
-            let was_stored = self.store.keep_recap(goal, reached, &summary).await?;
+            let was_stored = self.store.save_recap(goal, reached, &summary).await?;
             if !was_stored {
                 return Ok(());
             }
         }
 
-        // Answers only wait for a recap again once one has caught up.
         if summarized_count == due.lines.len() {
             self.setbacks.lock().remove(&goal.talk);
         } else {
-            self.note_setback(goal.talk, |_| ());
+            self.mark_behind(goal.talk);
         }
         Ok(())
     }
@@ -309,6 +307,11 @@ impl RecapWriter {
                 .summary_capacity(prompt, SummarySubject::Recap, lines)
                 .await,
         ))
+    }
+
+    /// Keeps the talk's answers from waiting for its recap until the recap has caught up.
+    fn mark_behind(&self, talk: ConversationId) {
+        self.note_setback(talk, |_unchanged_counts| ());
     }
 
     /// Records that a talk has a setback, and applies `change` to its counts.

@@ -113,7 +113,7 @@ impl Summaries {
             if !defers_storing
                 && self
                     .store
-                    .keep_memory(acquaintance, memory, ReplacedText::Overwrite)
+                    .save_memory(acquaintance, memory, ReplacedText::Overwrite)
                     .await?
             {
                 memory.revision += 1;
@@ -215,7 +215,7 @@ impl Summaries {
             memory.through = due.times[summarized_count - 1];
             let was_stored = self
                 .store
-                .keep_memory(&due.acquaintance, &memory, ReplacedText::Overwrite)
+                .save_memory(&due.acquaintance, &memory, ReplacedText::Overwrite)
                 .await?;
             if !was_stored || summarized_count == due.lines.len() {
                 break;

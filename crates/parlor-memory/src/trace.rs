@@ -72,7 +72,7 @@ impl AnswerTrace {
 
     /// Stores the list of recalled lines. Call this while the model writes, so that the list is
     /// ready when the answer is. A failure is only logged.
-    pub async fn keep_recalled(&self, model: &dyn ChatModel, prompt: &Prompt) {
+    pub async fn save_recalled(&self, model: &dyn ChatModel, prompt: &Prompt) {
         let has_recalled_lines = prompt
             .chat
             .as_ref()
@@ -91,7 +91,7 @@ impl AnswerTrace {
         let result = self
             .parts
             .store()
-            .keep_recall(self.talk, self.answer, self.parts.clock().now(), &recall)
+            .save_recall(self.talk, self.answer, self.parts.clock().now(), &recall)
             .await;
         if let Err(error) = result {
             tracing::debug!(%error, "what was recalled for an answer is not kept");

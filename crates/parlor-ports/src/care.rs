@@ -34,7 +34,7 @@ pub trait CareStore: Send + Sync {
 
     /// Replaces or ends a person's stretch, and removes all stretches that expired before `now`. The change is on disk
     /// when this returns.
-    async fn keep_stretch(
+    async fn save_stretch(
         &self,
         account: Uuid,
         stretch: Option<&CareStretch>,

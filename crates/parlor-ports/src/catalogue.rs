@@ -226,7 +226,7 @@ pub trait Catalogue: Send + Sync {
     async fn kept_thumbnail(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>>;
 
     /// Stores a thumbnail, unless the character has changed since `version`.
-    async fn keep_thumbnail(
+    async fn save_thumbnail(
         &self,
         world: &Slug,
         slug: &Slug,

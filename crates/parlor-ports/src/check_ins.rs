@@ -27,7 +27,7 @@ pub trait CheckIns: Send + Sync {
     ///
     /// # Errors
     /// Retryable if the store is unavailable; the check-in may still have been stored.
-    async fn keep_check_in(
+    async fn save_check_in(
         &self,
         check_in: &KeptCheckIn,
         due_before: Option<DateTime<Utc>>,

@@ -127,9 +127,9 @@ pub trait Memories: Send + Sync {
         Ok(found.map(|(_, memory)| memory).unwrap_or_default())
     }
 
-    /// Stores a memory as the revision after its own. Returns false and does nothing if the stored revision differs
-    /// from its own, or the account is gone.
-    async fn keep_memory(
+    /// Stores `memory` as revision `memory.revision + 1`. Returns false and does nothing if the stored revision is no
+    /// longer `memory.revision`, or if the account is gone.
+    async fn save_memory(
         &self,
         of: &Acquaintance,
         memory: &PersonMemory,

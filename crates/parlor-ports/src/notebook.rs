@@ -121,7 +121,7 @@ pub trait Notebooks: Send + Sync {
 
     /// Replaces what was kept for this answer, and drops all but the talk's latest [`RECALLS_KEPT`]. They are deleted
     /// with the talk.
-    async fn keep_recall(
+    async fn save_recall(
         &self,
         talk: ConversationId,
         answer: MessageId,

@@ -110,7 +110,7 @@ pub trait PastLines: Send + Sync {
 
     /// Stores embeddings, replacing any existing ones. Each comes with the revision of the line that it was made from,
     /// and is skipped if that line is gone, has changed or is being changed. Returns how many were stored.
-    async fn keep_embeddings(
+    async fn save_embeddings(
         &self,
         kind: TalkKind,
         model: &str,

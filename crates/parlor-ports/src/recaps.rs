@@ -50,7 +50,7 @@ pub trait RecapStore: Send + Sync {
 
     /// Stores a recap on the way to `goal`. Returns false and stores nothing if a line up to the goal has changed
     /// since [`Self::begin_recap`], because the text may have words that were taken back.
-    async fn keep_recap(&self, goal: RecapPoint, point: RecapPoint, text: &str)
+    async fn save_recap(&self, goal: RecapPoint, point: RecapPoint, text: &str)
     -> PortResult<bool>;
 
     /// Stores a person's own text for a recap, and deletes the later recaps, which were written from the old one.

@@ -147,7 +147,7 @@ pub trait OutboxStore: Send + Sync {
 
     /// Stores a dead letter for a bus that stores nothing itself, and clears its outbox row. Repeating an id
     /// replaces the letter.
-    async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()>;
+    async fn save_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()>;
 
     /// Up to `limit` dead letters of a world, oldest first.
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>>;

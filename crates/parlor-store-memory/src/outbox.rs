@@ -116,7 +116,7 @@ impl EphemeralStore {
             .count() as u64
     }
 
-    pub fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) {
+    pub fn save_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) {
         let outbox = &mut self.state.lock().outbox;
         // A letter's id need not be that of an event, in which case it names no row.
         if let Ok(id) = letter.id.parse() {

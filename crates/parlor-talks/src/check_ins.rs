@@ -84,7 +84,7 @@ impl CheckInWatch {
                 due.check_in.record_sent(due_at);
             }
             due.due_at = due.check_in.next_after(now);
-            store.keep_check_in(&due, Some(due_at)).await?;
+            store.save_check_in(&due, Some(due_at)).await?;
         }
         Ok(())
     }

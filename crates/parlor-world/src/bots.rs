@@ -110,7 +110,7 @@ impl World {
 
     /// The inbox where a character hears what is said in a conversation.
     pub fn inbox_in(&self, conversation: &Conversation, character: &Character) -> String {
-        if self.routing.inbox == InboxKind::Conversation && character.inbox.is_none() {
+        if self.routing.inbox == InboxKind::Conversation && !character.has_dedicated_inbox() {
             self.inbox_between(&conversation.participants)
         } else {
             self.inbox_of(character)
@@ -119,7 +119,7 @@ impl World {
 
     /// The routing key of [`World::inbox_in`].
     pub fn routing_key_in(&self, conversation: &Conversation, character: &Character) -> String {
-        if self.routing.inbox == InboxKind::Conversation && character.inbox.is_none() {
+        if self.routing.inbox == InboxKind::Conversation && !character.has_dedicated_inbox() {
             self.inbox_between(&conversation.participants)
         } else {
             self.routing_key_of(character)

@@ -213,6 +213,11 @@ pub struct Character {
 }
 
 impl Character {
+    /// True if the character has an inbox outside the world's routing, from which an external program reads.
+    pub fn has_dedicated_inbox(&self) -> bool {
+        self.inbox.is_some()
+    }
+
     pub fn new(slug: Slug, name: impl Into<Name>) -> Self {
         Self {
             slug,

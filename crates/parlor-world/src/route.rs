@@ -249,8 +249,8 @@ impl Routing {
         let mut inboxes: Vec<Binding> = Vec::with_capacity(cast.len());
         let mut seen = std::collections::HashSet::new();
         for character in cast {
-            // If conversations have the inboxes, only external programs have their own.
-            if self.inbox == InboxKind::Conversation && character.inbox.is_none() {
+            // With an inbox for each conversation, only a character with a dedicated inbox needs a permanent one.
+            if self.inbox == InboxKind::Conversation && !character.has_dedicated_inbox() {
                 continue;
             }
             let inbox = self.inbox_of(world, character);

@@ -108,7 +108,7 @@ impl AmqpSubscription {
             if fault::code(&error).is_some()
                 && let [inbox] = &self.options.inboxes[..]
             {
-                connection.shared.keep_apart(inbox);
+                connection.shared.give_own_channel(inbox);
             }
             self.record_refusal(&core, &error)
         })?;

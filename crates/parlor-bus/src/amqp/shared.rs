@@ -63,7 +63,7 @@ impl SharedChannels {
     }
 
     /// Gives this inbox a channel of its own from now on.
-    pub(super) fn keep_apart(&self, inbox: &str) {
+    pub(super) fn give_own_channel(&self, inbox: &str) {
         self.refused_inboxes.lock().insert(inbox.to_owned());
     }
 

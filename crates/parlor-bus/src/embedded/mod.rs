@@ -240,6 +240,6 @@ impl EmbeddedState {
             due_at: now,
             parked: true,
         };
-        self.store.keep_dead_letter(letter, Some(row)).await
+        self.store.save_dead_letter(letter, Some(row)).await
     }
 }

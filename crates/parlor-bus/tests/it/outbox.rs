@@ -62,7 +62,7 @@ impl OutboxStore for MemoryOutbox {
             .count() as u64)
     }
 
-    async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
+    async fn save_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
         self.there()?;
         let mut dead = self.dead.lock();
         dead.retain(|(other, _)| other.id != letter.id);

@@ -116,8 +116,10 @@ fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Di
         status: ConversationStatus::Active,
         participants: vec![scene.character.name.clone(), to.into()],
         topic: parent.topic.clone(),
+        // The count continues from the parent's, so the limit on exchanges also ends gossip about gossip.
         exchanges: parent.exchanges,
         carried: parent.exchanges,
+        // This is a placeholder: the time is set when the line is settled.
         created_at: parent.created_at,
         ended_at: None,
     };
@@ -152,8 +154,8 @@ fn provenance(teller: &str, heard: &Message) -> Vec<Name> {
     let mut chain = vec![teller.into()];
     if heard.heard_from.is_empty() {
         chain.push(heard.from.clone());
-    // `heard` is gossip itself, so its chain already begins with its speaker.
     } else {
+        // `heard` is gossip itself, so its chain already begins with its speaker.
         chain.extend(heard.heard_from.iter().cloned());
     }
     chain

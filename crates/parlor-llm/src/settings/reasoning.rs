@@ -107,7 +107,7 @@ impl ReasoningLessons {
     }
 
     /// True if the model can't be asked to reason any less, so it is waited for while it reasons.
-    pub(crate) fn is_waited_for(&self) -> bool {
+    pub(crate) fn cannot_reason_less(&self) -> bool {
         self.reasons_at_length || self.kind == CallKind::Study
     }
 

@@ -13,7 +13,7 @@ pub(super) struct RequestPlan<'a> {
     /// Parlor's estimate of the prompt's tokens.
     pub(super) prompt_tokens: usize,
     /// The most that the provider is expected to count for the prompt.
-    pub(super) counted_tokens: usize,
+    pub(super) expected_provider_tokens: usize,
     /// The model gets fewer tokens than were wanted, so it would be of no use to ask for more.
     pub(super) is_cramped: bool,
     /// The model can't be asked to reason any less, so it may use the whole time of the call.
@@ -27,7 +27,7 @@ impl<'a> RequestPlan<'a> {
         let prompt_tokens = request.tokens();
         Self {
             prompt_tokens,
-            counted_tokens: prompt_tokens,
+            expected_provider_tokens: prompt_tokens,
             request: Cow::Borrowed(request),
             settings,
             is_cramped: false,
@@ -93,7 +93,8 @@ impl<'a> RequestPlan<'a> {
     /// Lowers the limit that is sent, so that it fits a context of this size together with the prompt. Some servers don't
     /// refuse a larger request, but drop the beginning of its prompt.
     pub(super) fn fit_into_reported(&mut self, context: u32) {
-        let left = context.saturating_sub(u32::try_from(self.counted_tokens).unwrap_or(u32::MAX));
+        let left = context
+            .saturating_sub(u32::try_from(self.expected_provider_tokens).unwrap_or(u32::MAX));
         // The reply keeps a minimum even if nothing seems to be left, since the prompt's size is only estimated.
         let tokens_min = self.request.tokens_out_max.min(context / (2 * REPLY_SHARE));
         self.limit_reply(left.max(tokens_min).max(1));

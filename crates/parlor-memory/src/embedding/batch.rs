@@ -159,7 +159,7 @@ impl<'a> WorldEmbedding<'a> {
         });
         self.parts
             .store()
-            .keep_embeddings(kind, self.model(), &packed.collect::<Vec<_>>())
+            .save_embeddings(kind, self.model(), &packed.collect::<Vec<_>>())
             .await
     }
 

@@ -98,7 +98,7 @@ impl From<Retention> for String {
     }
 }
 
-/// What the operator says about the worlds' own life.
+/// The operator's setting for how long the conversations among the worlds' characters are kept.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum RetentionSetting {

@@ -41,5 +41,6 @@ pub struct Topology {
     pub cast_group: String,
     /// True if the inboxes belong to conversations and are deleted with them. Where it can, the bus removes
     /// abandoned ones by itself.
+    #[serde(rename = "passing")]
     pub passing: bool,
 }

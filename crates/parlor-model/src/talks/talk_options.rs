@@ -136,7 +136,7 @@ impl TalkOptions {
     }
 
     /// Opens the talk with this text, in which macros are filled in as in a card's greeting.
-    pub fn keep_greeting(&mut self, text: String) {
+    pub fn set_greeting(&mut self, text: String) {
         self.kept_greeting = KeptGreeting(Some(text));
     }
 

@@ -199,7 +199,7 @@ impl LiveConnector {
         check_worlds(&worlds, &next).map_err(invalid)?;
         self.slot.switches.forget_all().map_err(not_saved)?;
         let travel_models =
-            runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+            runtime::travel_models(&worlds, next.models.clone()).map_err(invalid)?;
 
         // Store the choice, and then put it into effect.
         if ends_recall {
@@ -228,7 +228,7 @@ impl LiveConnector {
         let config = change(&self.slot.current().config).map_err(invalid)?;
         let next = self.slot.prepare(config).map_err(invalid)?;
         let travel_models =
-            runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+            runtime::travel_models(&worlds, next.models.clone()).map_err(invalid)?;
 
         next.config.save_page_limits().map_err(not_saved)?;
         self.slot.replace(next);
@@ -293,7 +293,7 @@ impl ModelConnector for LiveConnector {
             .map_err(not_saved)?;
 
         let travel_models =
-            runtime::decision_models(&self.runner.worlds().all(), current.models.clone());
+            runtime::travel_models(&self.runner.worlds().all(), current.models.clone());
         self.runner
             .set_travel_models(travel_models.map_err(invalid)?);
         tracing::info!(world.name = %world.name, uses_model, "the operator switched a world's own life");

@@ -55,7 +55,7 @@ fn split_off_bots(
 ) -> (Vec<Arc<Character>>, Vec<Arc<Character>>) {
     cast.iter().cloned().partition(|character| {
         let has_own_inbox =
-            world.routing.inbox == InboxKind::Character || character.inbox.is_some();
+            world.routing.inbox == InboxKind::Character || character.has_dedicated_inbox();
         character.origin == Origin::Registered && has_own_inbox
     })
 }

@@ -32,11 +32,11 @@ pub fn runtime(
 }
 
 /// The language models that decide where characters of these worlds go.
-pub(crate) fn decision_models(
+pub(crate) fn travel_models(
     worlds: &[Arc<World>],
     models: Option<Arc<Models>>,
 ) -> anyhow::Result<HashMap<Slug, Arc<dyn DecisionModel>>> {
-    let mut decision_models = HashMap::new();
+    let mut travel_models = HashMap::new();
     for world in worlds {
         let travel = world.mechanics.get("travel");
         let Some(name) = travel.and_then(|travel| travel["mind"].as_str()) else {
@@ -45,10 +45,10 @@ pub(crate) fn decision_models(
         let mind = registry::mind(world, name, models.as_deref())
             .with_context(|| format!("world '{}'", world.name))?;
         if let Some(mind) = mind {
-            decision_models.insert(world.name.clone(), mind);
+            travel_models.insert(world.name.clone(), mind);
         }
     }
-    Ok(decision_models)
+    Ok(travel_models)
 }
 
 /// The seed to use: the setting, or else the world's, or else a random one.

@@ -364,7 +364,7 @@ async fn begin_recording(
         .context("there is no world")?;
     if let Some(header) = recording::header_in(path)? {
         world = recording::as_recorded(world, header.recording);
-        registry.keep_seed(&world.name, header.seed);
+        registry.pin_seed(&world.name, header.seed);
     }
 
     let runtime = registry.runtime_of(world)?;

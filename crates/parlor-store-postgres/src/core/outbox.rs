@@ -175,7 +175,7 @@ impl OutboxStore for PostgresStore {
         Ok(count.unsigned_abs().saturating_sub(done_rows))
     }
 
-    async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
+    async fn save_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
         let id = row.as_ref().map(|row| row.envelope.id);
         let clearing = self
             .bundles

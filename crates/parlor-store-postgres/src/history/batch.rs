@@ -116,7 +116,7 @@ impl<'a> HistoryBatch<'a> {
     }
 
     /// Drops from the batch the items that are already in the store, and those whose owner is gone.
-    pub(super) async fn keep_missing(
+    pub(super) async fn retain_missing(
         &mut self,
         connection: &mut TimedConnection,
     ) -> Result<(), Error> {

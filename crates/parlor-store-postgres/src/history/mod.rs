@@ -126,7 +126,7 @@ impl Archive for PostgresStore {
             transaction.run(query!(PLANNING_SQL)).await?;
             words::lock(&mut transaction).await?;
             let mut batch = HistoryBatch::new(world, kind, items);
-            batch.keep_missing(&mut transaction).await?;
+            batch.retain_missing(&mut transaction).await?;
             let restored = batch.restore(&mut transaction).await?;
             transaction.commit().await?;
             Ok(restored)

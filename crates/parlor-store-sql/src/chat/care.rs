@@ -73,7 +73,7 @@ impl CareStore for dyn Database {
         Ok(contexts)
     }
 
-    async fn keep_stretch(
+    async fn save_stretch(
         &self,
         account: Uuid,
         stretch: Option<&CareStretch>,

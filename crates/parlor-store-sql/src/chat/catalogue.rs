@@ -144,7 +144,7 @@ impl Catalogue for dyn Database {
             };
 
             write_character(&tx, &entry, quota.is_exempt(), version, now).await;
-            catalogue_quota::keep_totals(&tx, &entry.world, context.others.plus(entry.size()))
+            catalogue_quota::save_totals(&tx, &entry.world, context.others.plus(entry.size()))
                 .await;
             if let Some(owner) = entry.owner
                 && let Some(versions_quota) = quota.quota_for_versions(&context, entry.size())
@@ -268,7 +268,7 @@ impl Catalogue for dyn Database {
             .await
     }
 
-    async fn keep_thumbnail(
+    async fn save_thumbnail(
         &self,
         world: &Slug,
         slug: &Slug,

@@ -50,7 +50,7 @@ pub(super) async fn totals(tx: &SqlTransaction, world: &Slug) -> SqlResult<Catal
     }
 }
 
-pub(super) async fn keep_totals(tx: &SqlTransaction, world: &Slug, totals: CatalogueSize) {
+pub(super) async fn save_totals(tx: &SqlTransaction, world: &Slug, totals: CatalogueSize) {
     let CatalogueSize {
         characters,
         card_bytes,

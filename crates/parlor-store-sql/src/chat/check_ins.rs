@@ -32,7 +32,7 @@ statements! {
 
 #[async_trait]
 impl CheckIns for dyn Database {
-    async fn keep_check_in(
+    async fn save_check_in(
         &self,
         check_in: &KeptCheckIn,
         due_before: Option<DateTime<Utc>>,

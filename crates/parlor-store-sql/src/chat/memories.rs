@@ -88,7 +88,7 @@ impl Memories for dyn Database {
             .await
     }
 
-    async fn keep_memory(
+    async fn save_memory(
         &self,
         acquaintance: &Acquaintance,
         memory: &PersonMemory,

@@ -67,7 +67,7 @@ impl Notebooks for dyn Database {
         );
         let mut queries = vec![
             remove_marks.erasing(),
-            keep_marks(acquaintance, marks_to_keep).erasing(),
+            save_marks(acquaintance, marks_to_keep).erasing(),
         ];
 
         // Summaries that may contain what is now withheld or hidden are voided.
@@ -98,7 +98,7 @@ impl Notebooks for dyn Database {
             .map(drop)
     }
 
-    async fn keep_recall(
+    async fn save_recall(
         &self,
         talk: ConversationId,
         answer: MessageId,
@@ -133,7 +133,7 @@ impl Notebooks for dyn Database {
 }
 
 /// The query that inserts or overwrites marks. It voids no summary.
-pub(super) fn keep_marks(acquaintance: &Acquaintance, marks: &[NotebookMark]) -> Query {
+pub(super) fn save_marks(acquaintance: &Acquaintance, marks: &[NotebookMark]) -> Query {
     query!(
         KEEP_MARKS,
         acquaintance.owner,

@@ -228,7 +228,7 @@ impl PastLines for dyn Database {
         self.rows("look for lines to embed", list).await
     }
 
-    async fn keep_embeddings(
+    async fn save_embeddings(
         &self,
         kind: TalkKind,
         model: &str,

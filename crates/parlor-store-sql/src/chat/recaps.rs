@@ -68,7 +68,7 @@ impl RecapStore for dyn Database {
             .await
     }
 
-    async fn keep_recap(
+    async fn save_recap(
         &self,
         goal: RecapPoint,
         point: RecapPoint,

@@ -140,9 +140,9 @@ impl OutboxStore for SqliteStore {
         .await
     }
 
-    async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
+    async fn save_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
         if let Some(ephemeral) = &self.ephemeral {
-            ephemeral.keep_dead_letter(letter, row);
+            ephemeral.save_dead_letter(letter, row);
             return Ok(());
         }
         let sending = row.as_ref().map(EncodedRow::encode);

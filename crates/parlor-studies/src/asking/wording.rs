@@ -64,13 +64,13 @@ pub(super) fn deed_names(may_follow: bool) -> Vec<&'static str> {
 }
 
 /// Reduces a text to one line without double quotes.
-fn unshortened(text: &str) -> String {
+fn one_line(text: &str) -> String {
     line(text).replace('"', "'")
 }
 
 /// The tokens that a text takes in a prompt.
 pub(super) fn tokens_of(text: &str) -> usize {
-    estimate(&unshortened(text))
+    estimate(&one_line(text))
 }
 
 /// ` on water`, or nothing without a topic.
@@ -100,14 +100,14 @@ impl PromptWriter {
         }
     }
 
-    /// Like [`unshortened`], but with at most `tokens_max` tokens and an ellipsis.
+    /// Like [`one_line`], but with at most `tokens_max` tokens and an ellipsis.
     fn cut(&mut self, text: &str, tokens_max: usize) -> String {
         // No more than eight characters for each token are considered, which limits the work on a very long text.
         let end = text
             .char_indices()
             .nth(tokens_max.saturating_mul(8))
             .map_or(text.len(), |(offset, _)| offset);
-        let cleaned = unshortened(&text[..end]);
+        let cleaned = one_line(&text[..end]);
         let head = self.edition.head(&cleaned, tokens_max);
         if head.len() < cleaned.len() || end < text.len() {
             self.has_cut = true;
@@ -128,9 +128,9 @@ impl PromptWriter {
 
     pub(super) fn system(&mut self, portrait: &AccountPortrait, thinking: &Thinking) -> String {
         let frame = thinking.frame.as_deref().unwrap_or(FRAME);
-        let mut text = frame.replace("{name}", &unshortened(&portrait.name));
+        let mut text = frame.replace("{name}", &one_line(&portrait.name));
         if !thinking.setting.is_empty() {
-            text += &format!(" {}", unshortened(&thinking.setting));
+            text += &format!(" {}", one_line(&thinking.setting));
         }
 
         text += &self.persona(portrait);
@@ -179,8 +179,8 @@ impl PromptWriter {
     fn post(&mut self, post: &ShownPost) -> String {
         let route = self.route(post);
         let (author, words) = match (&post.text, post.is_tracked) {
-            (Some(text), true) => (unshortened(&post.author), unshortened(text)),
-            (None, true) => (unshortened(&post.author), unshortened(&post.topic)),
+            (Some(text), true) => (one_line(&post.author), one_line(text)),
+            (None, true) => (one_line(&post.author), one_line(&post.topic)),
             (Some(text), false) => (
                 self.name(&post.author),
                 self.cut(text, self.budget.post_tokens),
@@ -203,7 +203,7 @@ impl PromptWriter {
     fn route(&mut self, post: &ShownPost) -> String {
         if let Some(via) = &post.via {
             let via = if post.is_tracked {
-                unshortened(via)
+                one_line(via)
             } else {
                 self.name(via)
             };
@@ -245,7 +245,7 @@ impl PromptWriter {
 
         for (text, is_tracked) in &portrait.wrote {
             if *is_tracked {
-                lines += &format!("You wrote: \"{}\"\n", unshortened(text));
+                lines += &format!("You wrote: \"{}\"\n", one_line(text));
             } else if self.budget.has_memory {
                 let text = self.cut(text, self.budget.post_tokens / 2 + 1);
                 self.cuts.posts_shortened += self.take_cut();
@@ -274,7 +274,7 @@ impl PromptWriter {
                 )
             }
             CrowdTask::Write(topic) => {
-                let about = on_topic(&unshortened(topic));
+                let about = on_topic(&one_line(topic));
                 format!(
                     "Write a short post{about}, at most 40 words. Form: {{\"text\":\"your post\"}}"
                 )
@@ -288,14 +288,14 @@ impl PromptWriter {
                     AnswerForm::Options(options) => {
                         let options: Vec<_> = options
                             .iter()
-                            .map(|option| format!("\"{}\"", unshortened(option)))
+                            .map(|option| format!("\"{}\"", one_line(option)))
                             .collect();
                         format!("with one of {}", options.join(", "))
                     }
                 };
                 format!(
                     "A researcher asks you: {}\nAnswer {instruction}. Form: {{\"answer\":..}}",
-                    unshortened(text)
+                    one_line(text)
                 )
             }
         }

@@ -197,7 +197,7 @@ impl DispatcherRole {
                     .runner
                     .mark_sent(delivery.content.as_ref().ok().map(|event| event.id));
             }
-            lane.end([], vec![(delivery, Verdict::Ack)]).await;
+            lane.acknowledge(vec![(delivery, Verdict::Ack)]).await;
         });
     }
 
@@ -249,7 +249,7 @@ impl DispatcherRole {
         }
         // Rewrites are added only now, because the lists above must match the appended lines.
         verdicts.extend(rewrite_verdicts);
-        lane.end([], verdicts).await;
+        lane.acknowledge(verdicts).await;
 
         let by_session = self.record_stored(sessions, characters, appended);
         if !by_session.is_empty() {

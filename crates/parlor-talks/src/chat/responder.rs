@@ -186,7 +186,7 @@ impl SessionQueue {
             }
         }
         if !refused.is_empty() {
-            self.lane.end([], refused).await;
+            self.lane.acknowledge(refused).await;
         }
     }
 
@@ -211,12 +211,12 @@ impl SessionQueue {
                     // The bus is not durable, so the answer goes through the outbox.
                     (None, Ok(delivered)) => lane.runner.done_with_send(delivered, row),
                     (None, Err(_)) => {
-                        return lane.end([], vec![(delivery, Verdict::Release)]).await;
+                        return lane.acknowledge(vec![(delivery, Verdict::Release)]).await;
                     }
                 },
                 ResponseOutcome::Commit(step) => *step,
                 ResponseOutcome::Settle(verdict) => {
-                    return lane.end([], vec![(delivery, verdict)]).await;
+                    return lane.acknowledge(vec![(delivery, verdict)]).await;
                 }
             };
             // This fails only if the writer has died, and the line is then redelivered.
@@ -241,7 +241,7 @@ impl SessionQueue {
         if let Err(error) = done {
             tracing::error!(%error, %session, "a line could not be answered; it is a dead letter");
             let verdict = Verdict::DeadLetter(format!("answering it failed: {error}"));
-            self.lane.end([], vec![(delivery, verdict)]).await;
+            self.lane.acknowledge(vec![(delivery, verdict)]).await;
         }
 
         match self
@@ -339,7 +339,7 @@ async fn settle_published(
             _ => verdicts.push((delivery, Verdict::Ack)),
         }
     }
-    lane.end([], verdicts).await;
+    lane.acknowledge(verdicts).await;
     to_retry
 }
 

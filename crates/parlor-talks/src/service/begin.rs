@@ -176,7 +176,7 @@ fn setup_of(
     if let Some(hello) = hello
         && setup.options.greeting == 0
     {
-        setup.options.keep_greeting(hello);
+        setup.options.set_greeting(hello);
     }
     Ok(setup)
 }

@@ -61,7 +61,7 @@ pub(crate) async fn mark(
         let going_on = stretch.as_ref().filter(|stretch| stretch.lines_left > 0);
         parts
             .store()
-            .keep_stretch(line.account, going_on, now)
+            .save_stretch(line.account, going_on, now)
             .await?;
     }
 

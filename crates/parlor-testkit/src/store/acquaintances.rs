@@ -33,7 +33,7 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
     };
     assert_eq!(
         store
-            .keep_memory(&anns(), &memory, ReplacedText::Overwrite)
+            .save_memory(&anns(), &memory, ReplacedText::Overwrite)
             .await,
         Ok(true)
     );
@@ -61,7 +61,7 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
     );
     assert_eq!(
         store
-            .keep_memory(&anns(), &before, ReplacedText::Overwrite)
+            .save_memory(&anns(), &before, ReplacedText::Overwrite)
             .await,
         Ok(false)
     );

@@ -92,7 +92,7 @@ pub async fn events_of_a_session_go_with_it(store: Arc<dyn Store>) {
             headers: Vec::new(),
             body: String::new(),
         };
-        let kept = store.keep_dead_letter(letter, Some(row.clone())).await;
+        let kept = store.save_dead_letter(letter, Some(row.clone())).await;
         kept.expect("it is kept");
         rows.push(row);
     }

@@ -427,7 +427,7 @@ pub async fn a_thumbnail_is_kept_until_its_card_changes(store: Arc<dyn Store>) {
     put(&store, &marla, 1).await;
     let first = version(&store, "friends").await;
     assert_eq!(
-        store.keep_thumbnail(world, slug, first, vec![1]).await,
+        store.save_thumbnail(world, slug, first, vec![1]).await,
         Ok(())
     );
     assert_eq!(store.kept_thumbnail(world, slug).await, Ok(Some(vec![1])));
@@ -436,11 +436,11 @@ pub async fn a_thumbnail_is_kept_until_its_card_changes(store: Arc<dyn Store>) {
     assert_eq!(store.kept_thumbnail(world, slug).await, Ok(None));
     let second = version(&store, "friends").await;
     assert_eq!(
-        store.keep_thumbnail(world, slug, second, vec![2]).await,
+        store.save_thumbnail(world, slug, second, vec![2]).await,
         Ok(())
     );
     assert_eq!(
-        store.keep_thumbnail(world, slug, first, vec![1]).await,
+        store.save_thumbnail(world, slug, first, vec![1]).await,
         Ok(())
     );
     assert_eq!(store.kept_thumbnail(world, slug).await, Ok(Some(vec![2])));

@@ -271,7 +271,7 @@ pub async fn a_notebook_expires_only_after_the_last_talk(store: Arc<dyn Store>) 
     };
     assert_eq!(
         store
-            .keep_memory(&anns(), &memory, ReplacedText::Overwrite)
+            .save_memory(&anns(), &memory, ReplacedText::Overwrite)
             .await,
         Ok(true)
     );

@@ -24,7 +24,7 @@ pub async fn a_mark_that_hides_a_line_voids_the_summary(store: Arc<dyn Store>) {
     };
     assert_eq!(
         store
-            .keep_memory(&of, &memory, ReplacedText::Overwrite)
+            .save_memory(&of, &memory, ReplacedText::Overwrite)
             .await,
         Ok(true)
     );
@@ -87,7 +87,7 @@ pub async fn what_was_recalled_is_kept_for_the_latest_answers_of_a_talk(store: A
     };
     let keep = async |number: u32| {
         store
-            .keep_recall(id(1), answer(number), at(number.into()), &recall(number))
+            .save_recall(id(1), answer(number), at(number.into()), &recall(number))
             .await
     };
     for number in (0..=RECALLS_KEPT).chain([RECALLS_KEPT]) {

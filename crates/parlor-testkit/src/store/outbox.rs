@@ -345,7 +345,7 @@ fn letter_of(row: &OutboxRow, micros: i64) -> DeadLetter {
 
 async fn keep(store: &Arc<dyn Store>, letter: DeadLetter, row: Option<OutboxRow>) {
     store
-        .keep_dead_letter(letter, row)
+        .save_dead_letter(letter, row)
         .await
         .expect("a dead letter can be kept");
 }

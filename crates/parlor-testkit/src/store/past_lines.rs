@@ -43,7 +43,7 @@ async fn embed(
     };
     let embeddings: Vec<_> = orders.iter().map(each).collect();
     store
-        .keep_embeddings(kind, "small", &embeddings)
+        .save_embeddings(kind, "small", &embeddings)
         .await
         .expect("they can be stored")
 }

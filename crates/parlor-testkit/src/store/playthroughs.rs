@@ -101,7 +101,7 @@ pub async fn a_summary_that_was_begun_before_loading_is_not_stored(store: Arc<dy
     };
     assert_eq!(
         store
-            .keep_memory(&of, &memory, ReplacedText::Overwrite)
+            .save_memory(&of, &memory, ReplacedText::Overwrite)
             .await,
         Ok(true)
     );
@@ -110,7 +110,7 @@ pub async fn a_summary_that_was_begun_before_loading_is_not_stored(store: Arc<dy
     load(&store, ann(), "early").await.expect("it exists");
     assert_eq!(
         store
-            .keep_memory(&of, &memory, ReplacedText::Overwrite)
+            .save_memory(&of, &memory, ReplacedText::Overwrite)
             .await,
         Ok(false)
     );

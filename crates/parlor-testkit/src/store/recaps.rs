@@ -36,7 +36,7 @@ async fn summarize(store: &Arc<dyn Store>, talk: ConversationId) {
     for through in 1..=3 {
         assert_eq!(
             store
-                .keep_recap(goal, point(talk, through), "So far.")
+                .save_recap(goal, point(talk, through), "So far.")
                 .await,
             Ok(true)
         );
@@ -92,7 +92,7 @@ pub async fn recaps_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
     store.replace_line(&edit).await.expect("it can be changed");
     assert_eq!(
         store
-            .keep_recap(point(id(1), 3), point(id(1), 2), "Late.")
+            .save_recap(point(id(1), 3), point(id(1), 2), "Late.")
             .await,
         Ok(false)
     );

@@ -135,7 +135,7 @@ pub async fn forgetting_is_of_one_person_by_one_character(store: Arc<dyn Store>)
     };
     assert_eq!(
         store
-            .keep_memory(&with_ross(ann()), &memory, ReplacedText::Overwrite)
+            .save_memory(&with_ross(ann()), &memory, ReplacedText::Overwrite)
             .await,
         Ok(true)
     );

@@ -441,7 +441,7 @@ pub async fn care_contexts_come_in_the_order_of_the_request(store: Arc<dyn Store
     let lines = lines.chain([new_line(2, 1)]).collect();
     store.append_lines(lines).await.expect("they are stored");
     let stretch = CareStretch::begin(LineCare::of_noticed_danger("en"), line_id(2, 1), at(1));
-    let kept = store.keep_stretch(ben(), Some(&stretch), at(1)).await;
+    let kept = store.save_stretch(ben(), Some(&stretch), at(1)).await;
     kept.expect("it is stored");
     for (chat, owner, is_story) in [(1, ann(), true), (2, ben(), false)] {
         let change = TalkChange {

@@ -165,7 +165,7 @@ async fn summarise(store: &Arc<dyn Store>) {
     };
     assert_eq!(
         store
-            .keep_memory(&anns(), &memory, ReplacedText::Overwrite)
+            .save_memory(&anns(), &memory, ReplacedText::Overwrite)
             .await,
         Ok(true)
     );
@@ -282,7 +282,7 @@ pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn 
     memory.through = lines[3].at - chrono::TimeDelta::seconds(1);
     assert_eq!(
         store
-            .keep_memory(&anns(), &memory, ReplacedText::Overwrite)
+            .save_memory(&anns(), &memory, ReplacedText::Overwrite)
             .await,
         Ok(true)
     );

@@ -223,7 +223,7 @@ fn is_ours(world: &World, hosted: &HashSet<&str>, participants: &[Name]) -> bool
     let first_hosted_bot = participants.iter().find(|name| {
         world
             .character_named(name)
-            .is_none_or(|who| who.origin == Origin::Registered && who.inbox.is_none())
+            .is_none_or(|who| who.origin == Origin::Registered && !who.has_dedicated_inbox())
     });
     first_hosted_bot.is_none_or(|name| hosted.contains(name.as_str()))
 }

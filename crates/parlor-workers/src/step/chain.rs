@@ -63,7 +63,7 @@ enum Link {
     /// The envelope has no effects and need not be sent.
     Nothing,
     /// The envelope must be sent on the bus.
-    Send,
+    NeedsBus,
 }
 
 impl StepRunner {
@@ -118,8 +118,8 @@ impl StepRunner {
             let aside = match self.follow(&mut draft, &mut latest, is_overheard).await {
                 Link::Step(effects) => Some(effects),
                 Link::Nothing => None,
-                // The aside must come before the answer.
-                Link::Send => break,
+                // The aside has to go by the bus, so the answer must too, or it would overtake the aside.
+                Link::NeedsBus => break,
             };
             let answer = self.follow(&mut draft, &mut latest, is_said).await;
 
@@ -130,7 +130,7 @@ impl StepRunner {
             }
             match answer {
                 Link::Step(effects) => latest = following_step(effects, trace),
-                Link::Nothing | Link::Send => return,
+                Link::Nothing | Link::NeedsBus => return,
             }
         }
         batch.add(latest);
@@ -156,7 +156,7 @@ impl StepRunner {
         if let Link::Step(effects) = &link {
             draft.add(effects);
         }
-        if !matches!(link, Link::Send) {
+        if !matches!(link, Link::NeedsBus) {
             let handled = sends.remove(index);
             if is_said(&handled.envelope.body) {
                 step.skips_bus = true;
@@ -168,7 +168,7 @@ impl StepRunner {
     /// Decides, speaks and settles an envelope against the draft instead of the store.
     async fn step_in_draft(&self, draft: &mut Draft<'_>, envelope: &Arc<Envelope>) -> Link {
         let Some(scene) = self.scene_in(draft, envelope) else {
-            return Link::Send;
+            return Link::NeedsBus;
         };
 
         let running = &draft.running;
@@ -176,16 +176,16 @@ impl StepRunner {
         let plan = match engine.decide(&scene) {
             Decision::Speak(plan) => plan,
             Decision::Nothing => return Link::Nothing,
-            Decision::Refuse(_) | Decision::Unheard => return Link::Send,
+            Decision::Refuse(_) | Decision::Unheard => return Link::NeedsBus,
         };
 
         if running.is_slow && speak::is_slow(&running.runtime.dialects, &plan) {
-            return Link::Send;
+            return Link::NeedsBus;
         }
         match speak::speak(running, &plan, envelope.traceparent, None).await {
             Ok(spoken) => Link::Step(engine.settle(&scene, plan, spoken, self.clock().now())),
             // The envelope takes the bus instead, and its ordinary step retries or reports the failure.
-            Err(_) => Link::Send,
+            Err(_) => Link::NeedsBus,
         }
     }
 

@@ -160,7 +160,7 @@ impl PreparedStep {
 pub struct StepRunner {
     pub process: Arc<ProcessRuntime>,
     /// The models that decide where a world's characters go; in other worlds the rules decide.
-    decision_models: RwLock<HashMap<Slug, Arc<dyn DecisionModel>>>,
+    travel_models: RwLock<HashMap<Slug, Arc<dyn DecisionModel>>>,
     /// The characters that those models are currently choosing from.
     reservations: reservations::Reservations,
     /// The characters leaving on moves that are being written.
@@ -242,7 +242,7 @@ impl StepRunner {
     pub fn of_process(process: ProcessRuntime, bus_is_durable: bool) -> Self {
         Self {
             process: Arc::new(process),
-            decision_models: RwLock::default(),
+            travel_models: RwLock::default(),
             reservations: reservations::Reservations::default(),
             leaving: reservations::Reservations::default(),
             place_cache: place_cache::PlaceCache::default(),
@@ -281,12 +281,12 @@ impl StepRunner {
     }
 
     /// Sets the models that decide where the characters of these worlds go. In all other worlds the rules decide.
-    pub fn set_travel_models(&self, decision_models: HashMap<Slug, Arc<dyn DecisionModel>>) {
-        *self.decision_models.write() = decision_models;
+    pub fn set_travel_models(&self, travel_models: HashMap<Slug, Arc<dyn DecisionModel>>) {
+        *self.travel_models.write() = travel_models;
     }
 
     fn decision_model(&self, world: &Slug) -> Option<Arc<dyn DecisionModel>> {
-        self.decision_models.read().get(world).cloned()
+        self.travel_models.read().get(world).cloned()
     }
 
     /// A world's current pace: the pause between lines, and before a move arrives.

@@ -389,7 +389,7 @@ impl Lane {
     }
 
     /// Sends the steps' outbox rows, and settles their deliveries together with `verdicts`.
-    pub async fn end(
+    async fn end(
         &self,
         steps: impl IntoIterator<Item = (Delivery, StepResult)>,
         verdicts: Vec<(Delivery, Verdict)>,
@@ -445,7 +445,7 @@ impl Lane {
     }
 
     /// Reports the verdict on each delivery to the bus.
-    async fn acknowledge(&self, verdicts: Vec<(Delivery, Verdict)>) {
+    pub async fn acknowledge(&self, verdicts: Vec<(Delivery, Verdict)>) {
         let inboxes = verdicts.iter().map(|(delivery, _)| delivery.inbox.as_str());
         self.runner.traffic.settled(inboxes);
         for (delivery, verdict) in &verdicts {
@@ -567,7 +567,7 @@ fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String>
             .ok_or_else(|| unknown_character(envelope))?;
         // Only the store can confirm an inbox that depends on the conversation.
         let can_check_inbox =
-            world.routing.inbox != InboxKind::Conversation || recipient.inbox.is_some();
+            world.routing.inbox != InboxKind::Conversation || recipient.has_dedicated_inbox();
         if can_check_inbox && !world.is_inbox_of(recipient, &delivery.inbox) {
             return Err(wrong_inbox(world.inbox_of(recipient)));
         }

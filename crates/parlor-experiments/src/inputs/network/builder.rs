@@ -203,8 +203,9 @@ impl Nodes {
             let index = graph
                 .account(name)
                 .map_err(|problem| format!("the account '{id}' {problem}"))?;
-            // The comparison holds only for a new account, which keeps `ids` parallel to `names`.
-            if is_labelled && graph.ids.len() == index as usize {
+            // `ids` has to stay parallel to `names`, in which two labels may have been normalized to the same name.
+            let is_new_account = index as usize == graph.ids.len();
+            if is_labelled && is_new_account {
                 graph.ids.push(id.clone());
             }
             indices.insert(id, index);

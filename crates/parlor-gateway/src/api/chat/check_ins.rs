@@ -164,7 +164,7 @@ pub(crate) async fn allow_check_ins(
         due_at,
     };
     // The store refuses it if the account has been deleted meanwhile.
-    if !store.keep_check_in(&check_in, None).await? {
+    if !store.save_check_in(&check_in, None).await? {
         return Err(signed_out().into());
     }
     Ok(Json(check_in.into()))

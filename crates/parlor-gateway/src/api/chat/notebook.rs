@@ -238,7 +238,7 @@ impl NotebookChange {
         let memory = app.store.memory(acquaintance).await?;
         if memory.revision == 0 {
             app.store
-                .keep_memory(acquaintance, &memory, ReplacedText::Overwrite)
+                .save_memory(acquaintance, &memory, ReplacedText::Overwrite)
                 .await?;
         }
         Ok(app

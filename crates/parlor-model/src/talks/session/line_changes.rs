@@ -191,21 +191,22 @@ impl LineChanges {
         self.plot.0.extend(plot.0);
     }
 
-    /// A new version withdraws the actions of the other versions, but the facts that they told have been heard and
-    /// remain told. Text that is taken back counts as having told nothing. An action with a declared change stands only
-    /// while its version is shown.
+    /// Updates the line's record of the actions that it took and the facts that it revealed, after an edit.
     fn revise_plot(&mut self, edit: &LineEdit) {
         match edit {
+            // A new version withdraws the earlier versions' actions. Their facts have been heard, and stay revealed.
             LineEdit::Add(_) => {
                 let oldest_revision = self.revision.saturating_sub(VERSIONS_MAX as u32);
                 self.plot.withdraw_actions(self.revision, oldest_revision);
             }
+            // The old text is taken back, so it no longer counts as having revealed anything.
             LineEdit::Replace(_) | LineEdit::Amend { .. } | LineEdit::Follow { .. } => {
                 self.plot
                     .0
                     .retain(|mark| !matches!(mark, PlotMark::Telling(_)));
             }
             LineEdit::Delete => self.plot.delete(self.revision),
+            // An action that changes the player's values is in effect only while its version is shown.
             LineEdit::Choose(version) => self.plot.choose_version(*version, self.revision),
             LineEdit::Extend(_)
             | LineEdit::FalseAlarm

@@ -365,7 +365,7 @@ fn replace_named(
 ) -> io::Result<()> {
     let dir = directory_of(&file.path);
     for old in superseded.iter().map(PathBuf::as_path).chain([name]) {
-        keep_replaced(file, old)?;
+        back_up_replaced(file, old)?;
     }
 
     let path = dir.join(name);
@@ -377,7 +377,7 @@ fn replace_named(
 }
 
 /// Copies the file with this name to the earlier versions, if it exists.
-fn keep_replaced(file: &EditedFile, name: &Path) -> io::Result<()> {
+fn back_up_replaced(file: &EditedFile, name: &Path) -> io::Result<()> {
     let old = directory_of(&file.path).join(name);
     if !old.is_file() {
         return Ok(());

@@ -186,7 +186,7 @@ impl WorldRegistry {
             })
             .await?;
         }
-        self.renew_decision_models()
+        self.renew_travel_models()
     }
 
     /// Adds a world to a running process.
@@ -202,7 +202,7 @@ impl WorldRegistry {
         self.options.models.switches.note_opened(&file.name);
 
         entries.push(self.enter(reading, file.clone()).await?);
-        if let Err(error) = self.renew_decision_models() {
+        if let Err(error) = self.renew_travel_models() {
             entries.pop();
             self.withdraw(&file.name).await;
             return Err(error);
@@ -270,7 +270,7 @@ impl WorldRegistry {
     }
 
     /// Makes a world's runtimes use this seed from now on.
-    pub(crate) fn keep_seed(&self, world: &Slug, seed: u64) {
+    pub(crate) fn pin_seed(&self, world: &Slug, seed: u64) {
         *self.kept_seed.lock() = Some((world.clone(), seed));
     }
 
@@ -377,9 +377,9 @@ impl WorldRegistry {
         }
     }
 
-    fn renew_decision_models(&self) -> anyhow::Result<()> {
+    fn renew_travel_models(&self) -> anyhow::Result<()> {
         let travel_models =
-            runtime::decision_models(&self.worlds().all(), self.options.models.models())?;
+            runtime::travel_models(&self.worlds().all(), self.options.models.models())?;
         self.runner().set_travel_models(travel_models);
         Ok(())
     }

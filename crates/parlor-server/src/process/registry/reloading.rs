@@ -66,7 +66,7 @@ impl WorldRegistry {
         entries[index].note_reload(stamps, outcome);
     }
 
-    /// Replaces a running world. Everything that can fail is done before the first change.
+    /// Replaces a running world. Everything that can reject the new version is done before the first change.
     async fn replace(
         &self,
         entries: &mut [RegistryEntry],
@@ -85,7 +85,7 @@ impl WorldRegistry {
         let files = std::slice::from_ref(&file);
         let (entry, world) = self.prepare(reading, file.clone()).await?;
         // This only checks that the models can be built.
-        runtime::decision_models(files, self.options.models.models())?;
+        runtime::travel_models(files, self.options.models.models())?;
         let next_runtime = self.runtime_of(world.clone())?;
 
         // From here on, the running world is changed.
@@ -107,10 +107,13 @@ impl WorldRegistry {
             strangers::warn(files, &self.options.models.current().config);
         }
 
-        let cleaned = self.clean_up_after(&before, &world).await;
-        if let Err(error) = self.renew_decision_models().and(cleaned) {
+        if let Err(error) = self.clean_up_after(&before, &world).await {
             tracing::warn!(world.name = %world.name, error = format!("{error:#}"),
                 "conversations of the world's earlier version may stay open until they time out");
+        }
+        if let Err(error) = self.renew_travel_models() {
+            tracing::warn!(world.name = %world.name, error = format!("{error:#}"),
+                "travel is still decided by the models of the world's earlier version");
         }
         Ok(())
     }

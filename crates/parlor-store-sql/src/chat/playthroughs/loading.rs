@@ -194,7 +194,7 @@ async fn restore_marks(
             .iter()
             .map(|(_, mark)| mark.clone())
             .collect();
-        tx.run(notebook::keep_marks(&acquaintance, &marks)).await;
+        tx.run(notebook::save_marks(&acquaintance, &marks)).await;
     }
 }
 

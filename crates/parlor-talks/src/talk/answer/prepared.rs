@@ -167,7 +167,7 @@ impl PreparedAnswer {
             if let Some((trace, model)) = self.trace.as_ref().zip(self.model()) {
                 // Let the request to the model go out first.
                 tokio::task::yield_now().await;
-                trace.keep_recalled(model, &self.prompt).await;
+                trace.save_recalled(model, &self.prompt).await;
             }
         };
         let (mut said, ()) = tokio::join!(speaking, keeping_recalled);

@@ -31,7 +31,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         }
 
         let now = self.parts.clock().now();
-        self.parts.store().keep_stretch(account, None, now).await?;
+        self.parts.store().save_stretch(account, None, now).await?;
         Ok(TalkOutcome::AlarmDismissed)
     }
 

@@ -176,7 +176,7 @@ impl Answerer {
             CareVerdict::Danger(care) => {
                 let before = store.care_context(account, talk.id).await?.stretch;
                 let stretch = CareStretch::confirmed(before.as_ref(), care, line, now);
-                store.keep_stretch(account, Some(&stretch), now).await
+                store.save_stretch(account, Some(&stretch), now).await
             }
             CareVerdict::Harmless => {
                 // Don't end a stretch that belongs to another line, which they may have said in the meantime.
@@ -184,7 +184,7 @@ impl Answerer {
                 if stretch.is_none_or(|stretch| stretch.line != line) {
                     return Ok(());
                 }
-                store.keep_stretch(account, None, now).await
+                store.save_stretch(account, None, now).await
             }
         }
     }

@@ -194,7 +194,7 @@ impl SideCheck {
         let before = store.care_context(line.account, line.talk).await?.stretch;
         let stretch = CareStretch::confirmed(before.as_ref(), &care, line.id, now);
         store
-            .keep_stretch(line.account, Some(&stretch), now)
+            .save_stretch(line.account, Some(&stretch), now)
             .await?;
 
         let found = FoundMark {
