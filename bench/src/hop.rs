@@ -152,7 +152,7 @@ async fn run(
         bus: bus.clone(),
         clock: setting.clock.clone(),
         acts_for: Vec::new(),
-        sweeps: false,
+        sweeps_outbox: false,
     })
     .await?;
     let mut tap = Tap::open(servers, play).await?;

@@ -78,7 +78,7 @@ impl Cache for MemoryCache {
     fn capabilities(&self) -> CacheCapabilities {
         CacheCapabilities {
             name: "memory",
-            shared: false,
+            is_shared: false,
         }
     }
 

@@ -131,7 +131,7 @@ impl Cache for RedisCache {
     fn capabilities(&self) -> CacheCapabilities {
         CacheCapabilities {
             name: "redis",
-            shared: true,
+            is_shared: true,
         }
     }
 

@@ -162,7 +162,7 @@ fn used_texts<'a>(fields: &'a CardFields, book: Option<&'a Book>) -> Vec<&'a str
     let lore = book
         .iter()
         .flat_map(|book| &book.entries)
-        .filter(|entry| entry.enabled)
+        .filter(|entry| entry.is_enabled)
         .map(|entry| entry.content.as_str());
     fields.spoken_texts().chain(lore).collect()
 }
@@ -176,7 +176,7 @@ fn over_budget(book: &Book, budget: LoreBudget) -> Vec<String> {
     let (constant, others): (Vec<_>, Vec<_>) = book
         .entries
         .iter()
-        .filter(|entry| entry.enabled)
+        .filter(|entry| entry.is_enabled)
         .partition(|entry| entry.is_constant());
     let mut notes = Vec::new();
     let wanted: usize = constant.iter().map(|entry| estimate(&entry.content)).sum();

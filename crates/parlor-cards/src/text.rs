@@ -194,7 +194,7 @@ impl Card {
         // An entry with SillyTavern's settings would switch recursion on for those that were there before.
         if self
             .book()
-            .is_some_and(|old| !old.recursive && !old.entries.is_empty())
+            .is_some_and(|old| !old.is_recursive && !old.entries.is_empty())
         {
             book.put_missing("recursive_scanning", &false);
         }

@@ -32,7 +32,7 @@ pub enum SlugChoice {
 pub struct ImportOptions {
     pub slug: SlugChoice,
     /// Whether it may replace the character with the given address or, if none is given, with its name.
-    pub replace: bool,
+    pub may_replace: bool,
     pub requester: Requester,
     /// A new random id, which becomes the slug of a new character in a chat world.
     pub id: Uuid,
@@ -47,7 +47,7 @@ pub struct ImportedCharacter {
     /// Its display name.
     pub name: String,
     /// True if it replaced an existing character.
-    pub replaced: bool,
+    pub has_replaced: bool,
     /// True if its owner has no account here, so it was made public.
     pub was_owned: bool,
     /// How many of its owner's earlier versions were deleted to make space.
@@ -228,7 +228,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             slug: entry.slug,
             address: entry.address,
             name: entry.name,
-            replaced: is_replaced,
+            has_replaced: is_replaced,
             was_owned: false,
             dropped_versions,
         }))
@@ -358,7 +358,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
 
         let kept = self.catalogue.kept_card(&world, slug).await?;
         match kept {
-            Some(kept) if !options.replace => Err(if is_given {
+            Some(kept) if !options.may_replace => Err(if is_given {
                 CardImportError::SlugTaken(kept.address)
             } else {
                 let slug = kept.address;

@@ -74,7 +74,7 @@ impl Characters {
 
         let options = ImportOptions {
             slug: SlugChoice::FromName,
-            replace: false,
+            may_replace: false,
             requester: owner.requester,
             id: (self.ids)(),
         };
@@ -89,17 +89,17 @@ impl Characters {
             .await)
     }
 
-    /// Imports an operator's card into any world. It replaces a character only if `replace` is set.
+    /// Imports an operator's card into any world. It replaces a character only if `may_replace` is set.
     pub async fn import(
         &self,
         world: &World,
         card: &Card,
         slug: SlugChoice,
-        replace: bool,
+        may_replace: bool,
     ) -> Result<ImportedCharacter, CardImportError> {
         let options = ImportOptions {
             slug,
-            replace,
+            may_replace,
             requester: Requester::Operator,
             id: (self.ids)(),
         };

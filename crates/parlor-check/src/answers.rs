@@ -131,7 +131,7 @@ impl AnswersCheck<'_> {
         }
         let short_name = shorten(question);
         match question.strip_prefix(ABOUT_PREFIX) {
-            Some(slug) if self.cast.has(slug) || !self.cast.complete => {}
+            Some(slug) if self.cast.has(slug) || !self.cast.is_complete => {}
             Some(slug) => self.context.report_lazily(at, || {
                 let message = format!("'{short_name}' is about nobody in the cast");
                 (message, suggest(slug, "the cast", self.cast.slugs()))

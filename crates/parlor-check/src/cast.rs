@@ -15,7 +15,7 @@ use std::sync::Arc;
 pub(super) struct CheckedCast {
     pub(super) characters: Vec<Character>,
     /// False if a character could not be read, in which case an unknown name may be theirs.
-    pub(super) complete: bool,
+    pub(super) is_complete: bool,
     /// Maps each slug to the index of its character's table in the file.
     slugs: HashMap<Slug, usize>,
 }
@@ -41,7 +41,7 @@ pub(super) fn check(
     let mut names = HashSet::with_capacity(tables.len());
     let mut cast = CheckedCast {
         characters: Vec::with_capacity(tables.len()),
-        complete: !tables.is_empty(),
+        is_complete: !tables.is_empty(),
         slugs: HashMap::with_capacity(tables.len()),
     };
 
@@ -60,7 +60,7 @@ pub(super) fn check(
         let Some(slug) = checked_slug(context, "a character", name_and_slug, derived_slug, |key| {
             entry.at(key)
         }) else {
-            cast.complete = false;
+            cast.is_complete = false;
             continue;
         };
 

@@ -70,7 +70,7 @@ impl CheckContext<'_> {
             access,
             visiting: Visiting {
                 stage: file.world.stage,
-                guests: file.world.guests,
+                admits_guests: file.world.guests,
                 faces: Arc::new(faces),
                 answers: Arc::new(answers),
             },
@@ -201,7 +201,7 @@ impl CheckContext<'_> {
                 );
             }
             for (key, slug) in (entry.characters)(settings) {
-                if cast.complete && !cast.has(&slug) {
+                if cast.is_complete && !cast.has(&slug) {
                     self.report_lazily(&pointer_to_setting(name, key), || {
                         unknown_character(name, key, &slug, cast)
                     });

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, HashMap};
 pub(super) struct Places {
     pub(super) list: Vec<Place>,
     /// False if a place could not be read, in which case an unknown name may refer to it.
-    complete: bool,
+    is_complete: bool,
     /// Maps slugs and names to indexes in `list`.
     by_word: HashMap<String, usize>,
 }
@@ -39,7 +39,7 @@ pub(super) fn check(
 ) -> Places {
     let mut places = Places {
         list: Vec::with_capacity(tables.len()),
-        complete: true,
+        is_complete: true,
         by_word: HashMap::with_capacity(2 * tables.len()),
     };
 
@@ -56,7 +56,7 @@ pub(super) fn check(
         let at = |key: &str| format!("/places/{index}/{key}");
         let Some(slug) = cast::checked_slug(context, "a place", name_and_slug, derived_slug, at)
         else {
-            places.complete = false;
+            places.is_complete = false;
             continue;
         };
 
@@ -193,7 +193,7 @@ pub(super) fn assign(
     let needing_mechanic = mechanic_needing_places(context, file);
     if let Some(mechanic) = needing_mechanic
         && places.list.is_empty()
-        && places.complete
+        && places.is_complete
     {
         let at = &format!("/mechanics/{mechanic}");
         let message = format!("[mechanics.{mechanic}] needs places, but there are none");
@@ -201,7 +201,7 @@ pub(super) fn assign(
         context.report_with_help(at, message, help);
         return;
     }
-    if file.routing.inbox == InboxKind::Place && places.list.is_empty() && places.complete {
+    if file.routing.inbox == InboxKind::Place && places.list.is_empty() && places.is_complete {
         let message = "the inboxes belong to places, but there are none";
         let help = "add [[places]], or use \"character\"";
         context.report_with_help("/routing/inbox", message, help);
@@ -235,7 +235,7 @@ pub(super) fn assign(
         }
     }
 
-    if needing_mechanic.is_some() && places.complete {
+    if needing_mechanic.is_some() && places.is_complete {
         check_capacity(context, places, cast.characters.len());
     }
 }
@@ -320,7 +320,7 @@ fn resolve_place(
     at: &str,
 ) -> Option<Slug> {
     let found = places.find(word).cloned();
-    if found.is_none() && places.complete {
+    if found.is_none() && places.is_complete {
         context.report_lazily(at, || {
             let help = suggest(word, "the places", places.slugs())
                 .unwrap_or_else(|| "add it under [[places]]".to_owned());
@@ -342,7 +342,7 @@ fn resolve_friends(
     for (n, word) in table.friends.iter().enumerate() {
         match slugs_by_word.get(word.as_str()) {
             Some(slug) => found.push((*slug).clone()),
-            None if cast.complete => {
+            None if cast.is_complete => {
                 let at = &format!("/characters/{index}/friends/{n}");
                 context.report_lazily(at, || {
                     let help = suggest(word, "the cast", cast.slugs());

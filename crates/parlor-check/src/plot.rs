@@ -101,7 +101,7 @@ impl<'a> PlotCheck<'a> {
         Self {
             context,
             file,
-            is_cast_complete: cast.complete,
+            is_cast_complete: cast.is_complete,
             names: CircleNames::new(cast.characters.iter(), places.iter()),
             in_cast: cast
                 .characters

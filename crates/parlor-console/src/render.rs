@@ -24,13 +24,13 @@ pub fn colours(stream: &impl IsTerminal) -> bool {
 /// Renders lines for people.
 #[derive(Debug, Clone, Copy)]
 pub struct Terminal {
-    pub colours: bool,
+    pub has_colours: bool,
 }
 
 impl Terminal {
     pub fn stdout() -> Self {
         Self {
-            colours: colours(&std::io::stdout()),
+            has_colours: colours(&std::io::stdout()),
         }
     }
 
@@ -170,7 +170,7 @@ impl Terminal {
 
     fn name(self, name: &str) -> String {
         let clean = plain(name);
-        if !self.colours {
+        if !self.has_colours {
             return clean;
         }
         // The name's hash (djb2) picks one of the six ANSI colours 31 to 36, so a name always has the same one.
@@ -190,7 +190,7 @@ impl Terminal {
 
     /// `code` is a parameter of ANSI's "Select Graphic Rendition".
     fn styled(self, code: u8, text: &str) -> String {
-        if self.colours {
+        if self.has_colours {
             format!("\u{1b}[{code}m{text}\u{1b}[0m")
         } else {
             text.to_owned()
@@ -277,7 +277,7 @@ mod tests {
 
     #[test]
     fn the_owl_post_shows_origin_characters_scene_and_inbox() {
-        let terminal = Terminal { colours: false };
+        let terminal = Terminal { has_colours: false };
         let post = terminal.owl_post(
             "Pitch",
             &["Harry", "Draco"],

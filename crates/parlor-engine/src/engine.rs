@@ -193,7 +193,7 @@ impl Engine {
                     inbox: self.world.inbox_in(&line.conversation, hearer),
                     envelope: Arc::new(envelope),
                     due_at: now + pace,
-                    parked: false,
+                    is_parked: false,
                 });
             }
         }
@@ -202,8 +202,8 @@ impl Engine {
         let mut settled_line = SettledLine {
             message: &message,
             conversation: &line.conversation,
-            part: line.part,
-            closes: closes_conversation,
+            id_label: line.id_label,
+            closes_conversation,
             dice,
             pace,
             trace_id,
@@ -219,7 +219,7 @@ impl Engine {
             audience: audience.into(),
             latency: None,
         });
-        if line.opens {
+        if line.opens_conversation {
             effects
                 .opened
                 .push(conversation_opened_by(line, closes_conversation, now));
@@ -349,7 +349,7 @@ fn guard_of(line: &PlannedLine, exchanges_max: Option<u32>, now: DateTime<Utc>) 
     match line.kind {
         MessageKind::Aside => Guard::Aside {
             conversation,
-            allows_closed: line.late,
+            allows_closed: line.may_follow_end,
         },
         MessageKind::Line | MessageKind::Scene => Guard::Advance {
             conversation,
@@ -360,13 +360,17 @@ fn guard_of(line: &PlannedLine, exchanges_max: Option<u32>, now: DateTime<Utc>) 
 }
 
 /// The conversation that `line` opens, as it stands after that line.
-fn conversation_opened_by(line: PlannedLine, closes: bool, now: DateTime<Utc>) -> Conversation {
+fn conversation_opened_by(
+    line: PlannedLine,
+    closes_conversation: bool,
+    now: DateTime<Utc>,
+) -> Conversation {
     let mut opened = Conversation {
         exchanges: line.exchange(),
         created_at: now,
         ..Arc::unwrap_or_clone(line.conversation)
     };
-    if closes {
+    if closes_conversation {
         (opened.status, opened.ended_at) = (ConversationStatus::Closed, Some(now));
     }
     opened
@@ -382,7 +386,7 @@ fn message_of(
     let conversation = &line.conversation;
     let text = printable(words.text);
     Message {
-        id: MessageId::derive(event.0, line.part),
+        id: MessageId::derive(event.0, line.id_label),
         conversation_id: conversation.id,
         parent_id: conversation.parent_id,
         conversation_kind: conversation.kind,

@@ -24,7 +24,7 @@ pub struct OpeningRequest {
     /// The first line.
     pub message: Option<String>,
     /// Use no language model for this conversation, or for the gossip that follows from it.
-    pub scripted: bool,
+    pub is_scripted: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -65,7 +65,7 @@ impl Engine {
 
         let conversation = Conversation {
             id: ConversationId::derive(key, self.world().name.as_str())
-                .scripted_if(request.scripted),
+                .scripted_if(request.is_scripted),
             world: self.world().name.clone(),
             kind: ConversationKind::Duet,
             parent_id: None,
@@ -73,7 +73,7 @@ impl Engine {
             participants: vec![from.name.clone(), to.name.clone()],
             topic,
             exchanges: 0,
-            carried: 0,
+            inherited_exchanges: 0,
             created_at: now,
             ended_at: None,
         };
@@ -105,7 +105,7 @@ impl Engine {
             inbox: self.world().inbox_in(&conversation, from),
             envelope: Arc::new(envelope),
             due_at: conversation.created_at,
-            parked: false,
+            is_parked: false,
         };
         Effects {
             guard: Guard::Open,

@@ -32,18 +32,22 @@ pub struct Plan {
 impl Plan {
     /// The character with whom the plan opens a side thread.
     pub fn confidant(&self) -> Option<&Name> {
-        self.lines.iter().find(|line| line.opens)?.to.first()
+        self.lines
+            .iter()
+            .find(|line| line.opens_conversation)?
+            .to
+            .first()
     }
 }
 
 #[derive(Debug)]
 pub struct PlannedLine {
     /// The line's label within its event (`reply`, `gossip`), from which ids are derived.
-    pub part: &'static str,
+    pub id_label: &'static str,
     /// The conversation, as it stands before the line.
     pub conversation: Arc<Conversation>,
     /// True if this line creates the conversation.
-    pub opens: bool,
+    pub opens_conversation: bool,
     pub from: Arc<Character>,
     /// To whom (display names).
     pub to: Vec<Name>,
@@ -51,7 +55,7 @@ pub struct PlannedLine {
     /// See [`parlor_model::Message::heard_from`].
     pub heard_from: Vec<Name>,
     /// The line may be said after the conversation has ended. Only for asides.
-    pub late: bool,
+    pub may_follow_end: bool,
     pub words: WordSource,
 }
 
@@ -67,14 +71,14 @@ impl PlannedLine {
     /// An ordinary line by the scene's character, in the scene's conversation.
     pub(crate) fn new(scene: &Scene, part: &'static str, to: Vec<Name>, words: WordSource) -> Self {
         Self {
-            part,
+            id_label: part,
             conversation: scene.conversation.clone(),
-            opens: false,
+            opens_conversation: false,
             from: scene.character.clone(),
             to,
             kind: MessageKind::Line,
             heard_from: Vec::new(),
-            late: false,
+            may_follow_end: false,
             words,
         }
     }
@@ -107,9 +111,9 @@ pub struct SettledLine<'a> {
     /// Its conversation, as it stands before the line.
     pub conversation: &'a Conversation,
     /// The line's label within its event.
-    pub part: &'static str,
+    pub id_label: &'static str,
     /// True when the line is the last of its conversation.
-    pub closes: bool,
+    pub closes_conversation: bool,
     pub dice: Dice,
     /// Pause between lines.
     pub pace: Duration,

@@ -127,7 +127,10 @@ fn all_routes(app: &AppState) -> Router {
             prefix.unwrap_or_default(),
         ))
         .merge(talk_routes(app))
-        .fallback_service(fallback_router(aliases, options.web.then(|| app.clone())));
+        .fallback_service(fallback_router(
+            aliases,
+            options.serves_page.then(|| app.clone()),
+        ));
 
     // The routes that wait for a model get their own middleware, with a longer deadline.
     let origins = Origins::new(&options.allowed_origins);
@@ -210,7 +213,7 @@ fn auth_routes(mode: &AuthMode, routes: OpenApiRouter<AuthService>) -> Router {
 /// The route that creates a guest. It is refused here if no world allows guests, because only a gateway knows that.
 fn guest_routes(options: &GatewayOptions) -> Router {
     let worlds = options.worlds.all();
-    if worlds.iter().any(|world| world.visiting.guests) {
+    if worlds.iter().any(|world| world.visiting.admits_guests) {
         return auth_routes(&options.sign_in, routes::auth_guests());
     }
     Router::new().route(

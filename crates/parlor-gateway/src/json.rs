@@ -636,7 +636,7 @@ impl World {
     pub(crate) fn seen_by(
         viewer: &Viewer,
         world: &parlor_world::World,
-        paused: bool,
+        is_paused: bool,
         pace: Pace,
         models: &dyn ModelConnector,
         line_bytes_max: usize,
@@ -647,7 +647,7 @@ impl World {
             title: world.title.clone(),
             about: world.about.clone(),
             access: world.access,
-            paused,
+            paused: is_paused,
             pace: pace.to_string(),
             characters: viewer
                 .cast(world)
@@ -655,7 +655,7 @@ impl World {
                 .collect(),
             mechanics: world.mechanics.keys().cloned().collect(),
             stage: Stage::of(world),
-            guests: world.visiting.guests,
+            guests: world.visiting.admits_guests,
             talk: TalkKind::of(world),
             mystery: MysteryShape::of(world),
             players_only_play: world.plot.players_only_play,

@@ -83,7 +83,7 @@ pub struct GatewayOptions {
     /// Counts each person's costly requests.
     pub quota: Arc<dyn RequestQuota>,
     /// Whether to serve the web page as well as the API.
-    pub web: bool,
+    pub serves_page: bool,
     /// Whether a scripted line may be the fallback for a failed model on `/v1`.
     pub v1_fallback: bool,
     /// Who may stop and start roles, replay and drop dead letters.

@@ -71,7 +71,7 @@ impl DecisionModel for Decider {
     async fn decide(&self, question: &DecisionRequest) -> Result<Value, DecisionError> {
         let schema = Validator::new(&question.schema).map_err(|error| DecisionError {
             reason: format!("the schema of '{}' can't be used: {error}", question.name),
-            retryable: false,
+            is_retryable: false,
         })?;
 
         let call = Call::new(&*self.model, question.payer)
@@ -93,7 +93,7 @@ impl DecisionModel for Decider {
 /// The error for a failed call. An unreadable reply is not retryable: the client has already retried.
 fn call_failed(error: ModelError) -> DecisionError {
     DecisionError {
-        retryable: error.is_retryable() && error.kind != ModelFault::Garbage,
+        is_retryable: error.is_retryable() && error.kind != ModelFault::Garbage,
         reason: error.message,
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! A bus delivers **at least once**: it hands an accepted envelope to the inbox's consumers until one of them
 //! settles it. Order is preserved within an inbox for the envelopes of one conversation, as long as nothing is
-//! released or consumed by several consumers. A bus whose [`BusCapabilities::durable`] is false keeps nothing across
+//! released or consumed by several consumers. A bus whose [`BusCapabilities::is_durable`] is false keeps nothing across
 //! a restart of its process, so an envelope's outbox row stays until the delivery is settled.
 
 use crate::error::PortResult;
@@ -23,9 +23,9 @@ pub struct BusCapabilities {
     /// A display name: `embedded`, `amqp`, `kafka`.
     pub name: &'static str,
     /// Keeps accepted envelopes across a restart of any process.
-    pub durable: bool,
+    pub is_durable: bool,
     /// Several processes can share it, so that roles can run separately.
-    pub shared: bool,
+    pub is_shared: bool,
     /// Inboxes can be created and removed for each conversation.
     pub has_transient_inboxes: bool,
 }
@@ -58,7 +58,7 @@ pub struct Delivery {
     /// The envelope, or the raw message if it is not ours.
     pub content: Result<Arc<Envelope>, ForeignMessage>,
     /// True if it was delivered before. Only a hint: false does not guarantee a first delivery.
-    pub redelivered: bool,
+    pub is_redelivered: bool,
 }
 
 /// Adapter-defined: which connection, which message.

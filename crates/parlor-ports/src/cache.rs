@@ -26,7 +26,7 @@ pub struct CacheCapabilities {
     /// A display name: `memory`, `redis`.
     pub name: &'static str,
     /// Several processes see the same data.
-    pub shared: bool,
+    pub is_shared: bool,
 }
 
 /// A process that holds connections of a session.

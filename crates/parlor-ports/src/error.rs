@@ -10,7 +10,7 @@ pub type PortResult<T> = Result<T, PortError>;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct PortError {
-    retryable: bool,
+    is_retryable: bool,
     is_disk_full: bool,
     retry_after: Option<Duration>,
     state: Option<AnswerState>,
@@ -34,7 +34,7 @@ impl PortError {
     /// effect, or repeating it is harmless.
     pub fn retryable(context: &str, cause: impl fmt::Display) -> Self {
         Self {
-            retryable: true,
+            is_retryable: true,
             is_disk_full: false,
             retry_after: None,
             state: None,
@@ -61,7 +61,7 @@ impl PortError {
     /// The same call can never succeed.
     pub fn terminal(context: &str, cause: impl fmt::Display) -> Self {
         Self {
-            retryable: false,
+            is_retryable: false,
             ..Self::retryable(context, cause)
         }
     }
@@ -102,6 +102,6 @@ impl PortError {
     }
 
     pub fn is_retryable(&self) -> bool {
-        self.retryable
+        self.is_retryable
     }
 }

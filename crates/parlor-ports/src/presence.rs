@@ -146,7 +146,7 @@ pub struct RoleRecord {
     /// When it last reported; `None`: never.
     pub seen_at: Option<DateTime<Utc>>,
     /// True if the process has ended since.
-    pub ended: bool,
+    pub has_ended: bool,
     /// When its supervisor last looked after it; `None`: it has none.
     pub supervised_at: Option<DateTime<Utc>>,
     pub desired_state: DesiredState,
@@ -156,12 +156,12 @@ impl RoleRecord {
     /// Its status at `now`. The machines' clocks must agree to within a second or two.
     pub fn status(&self, now: DateTime<Utc>) -> RoleStatus {
         let silent_for = self.seen_at.map_or(TimeDelta::MAX, |at| now - at);
-        if !self.ended && silent_for <= LATE_AFTER {
+        if !self.has_ended && silent_for <= LATE_AFTER {
             RoleStatus::Up
         } else if self.desired_state == DesiredState::Stopped && self.is_supervised(now) {
             RoleStatus::Stopped
         // A role that has never reported counts as late, not as gone.
-        } else if !self.ended && (silent_for <= GONE_AFTER || self.seen_at.is_none()) {
+        } else if !self.has_ended && (silent_for <= GONE_AFTER || self.seen_at.is_none()) {
             RoleStatus::Late
         } else {
             RoleStatus::Gone
@@ -217,7 +217,7 @@ mod tests {
             id: Uuid::nil(),
             report: RoleReport::default(),
             seen_at: Some(now - TimeDelta::seconds(silent_seconds)),
-            ended: false,
+            has_ended: false,
             supervised_at: Some(now),
             desired_state: DesiredState::Running,
         };
@@ -239,7 +239,7 @@ mod tests {
     #[test]
     fn an_ended_role_is_gone_unless_its_supervisor_stopped_it() {
         let (mut record, now) = record(0);
-        record.ended = true;
+        record.has_ended = true;
         assert_eq!(record.status(now), RoleStatus::Gone);
         record.desired_state = DesiredState::Stopped;
         assert_eq!(record.status(now), RoleStatus::Stopped);

@@ -29,7 +29,7 @@ pub struct TalkLineFilter {
     /// Only lines with a smaller order than this.
     pub before: u32,
     /// If more than `limit` match: true returns the latest, false the earliest.
-    pub latest: bool,
+    pub prefers_latest: bool,
     pub limit: u32,
     /// No further line is read once the lines so far, as they are stored, have this many bytes.
     pub bytes_max: Option<u32>,
@@ -44,7 +44,7 @@ impl TalkLineFilter {
             gossip_about: None,
             after: 0,
             before: u32::MAX,
-            latest: false,
+            prefers_latest: false,
             limit,
             bytes_max: None,
         }
@@ -71,7 +71,7 @@ impl TalkLineFilter {
     pub fn last_piece(talk: ConversationId, after: u32, through: u32) -> Self {
         Self {
             before: through.saturating_add(1),
-            latest: true,
+            prefers_latest: true,
             ..Self::piece_after(talk, after)
         }
     }
@@ -80,7 +80,7 @@ impl TalkLineFilter {
     pub fn latest_heard_by(talk: ConversationId, seat: SeatNumber, limit: u32) -> Self {
         Self {
             heard_by: Some(seat),
-            latest: true,
+            prefers_latest: true,
             ..Self::first(talk, limit)
         }
     }

@@ -33,7 +33,7 @@ pub struct SceneRecord {
     /// from this and other conversations, were witnessed by the viewer, were said by or to a participant, and are
     /// not in `memory`. Found by the index of [`crate::recall::Recall`] and ranked by [`parlor_model::conversations::recall`].
     pub recalled: Vec<Message>,
-    pub paused: bool,
+    pub is_paused: bool,
     /// The pace, if overridden; `None`: the world's own.
     pub pace: Option<Pace>,
 }

@@ -344,7 +344,8 @@ pub trait StoreAdmin: Send + Sync {
     ) -> PortResult<Option<Conversation>>;
 
     /// Pauses or resumes a world and logs it if that is a change.
-    async fn set_paused(&self, world: &Slug, paused: bool, now: DateTime<Utc>) -> PortResult<()>;
+    async fn set_paused(&self, world: &Slug, is_paused: bool, now: DateTime<Utc>)
+    -> PortResult<()>;
 
     /// Whether the world is paused; false for an unknown world.
     async fn is_paused(&self, world: &Slug) -> PortResult<bool>;

@@ -118,7 +118,7 @@ fn talk(world: &Slug, n: u32) -> Conversation {
         participants: pair.map(Name::from).to_vec(),
         topic: None,
         exchanges: 0,
-        carried: 0,
+        inherited_exchanges: 0,
         created_at: SystemClock.now() - TimeDelta::days(1),
         ended_at: None,
     }

@@ -40,7 +40,7 @@ impl Counts {
 
 impl Openings {
     /// Opens `n` conversations in the store, as a director would. `salt` makes their ids differ from those of other
-    /// loads. With `parked`, a server's relay finds the cues in the outbox; otherwise they wait for
+    /// loads. With `is_parked`, a server's relay finds the cues in the outbox; otherwise they wait for
     /// [`Openings::release`].
     pub async fn write(
         engine: &Engine,
@@ -48,7 +48,7 @@ impl Openings {
         clock: &dyn Clock,
         n: usize,
         salt: Uuid,
-        parked: bool,
+        is_parked: bool,
     ) -> anyhow::Result<Self> {
         let mut rows = Vec::with_capacity(n);
         for first in (0..n).step_by(COMMIT_MAX) {
@@ -57,7 +57,7 @@ impl Openings {
                 let key = Uuid::new_v5(&salt, &i.to_le_bytes());
                 let mut opened = engine.open(OpeningRequest::default(), key, clock.now())?;
                 for row in &mut opened.effects.sends {
-                    row.parked = parked;
+                    row.is_parked = is_parked;
                     rows.push(row.clone());
                 }
                 batch.push(opened.effects);

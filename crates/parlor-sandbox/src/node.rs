@@ -27,7 +27,7 @@ pub struct NodeOptions {
     /// Display names of the characters it acts for. If empty, it only directs and relays.
     pub acts_for: Vec<String>,
     /// Whether it sweeps up outbox rows that nobody else sends.
-    pub sweeps: bool,
+    pub sweeps_outbox: bool,
 }
 
 /// A running node. Dropping it simulates a crash: its tasks are aborted.
@@ -60,7 +60,7 @@ impl Node {
             options.store.clone(),
             bus.clone(),
             options.clock.clone(),
-            options.sweeps,
+            options.sweeps_outbox,
         );
         let cancel = CancellationToken::new();
         let mut tasks = JoinSet::new();

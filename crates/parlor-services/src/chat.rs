@@ -35,7 +35,7 @@ pub struct JoinRequest {
     pub character: Slug,
     pub choice: SessionChoice,
     /// Whether to also stream the pieces of lines as they are generated.
-    pub pieces: bool,
+    pub wants_pieces: bool,
 }
 
 /// An event in a session other than a new line. Delivered at most once, to those who are connected.

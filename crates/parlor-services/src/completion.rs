@@ -59,7 +59,7 @@ pub struct CharacterAnswer {
     pub calls: Vec<ToolCall>,
     pub ending: AnswerEnding,
     /// True if a dialect other than the character's own spoke the line.
-    pub fallback: bool,
+    pub is_fallback: bool,
     /// True if a script spoke the line without understanding the one that it answers.
     pub is_unmatched: bool,
     /// The token counts that the provider reports, or an estimate if it reports none.

@@ -68,7 +68,7 @@ pub struct DecisionError {
     pub reason: String,
     /// True if retrying later may help: the model could not be reached. False if it was asked twice and gave invalid
     /// answers.
-    pub retryable: bool,
+    pub is_retryable: bool,
 }
 
 /// A model that makes decisions.

@@ -18,7 +18,7 @@ pub struct StartRequest {
     /// The first line, said by `from`.
     pub message: Option<String>,
     /// True if it must not use a language model.
-    pub scripted: bool,
+    pub is_scripted: bool,
     /// The account whose budget pays for its lines, and for the gossip that comes of it.
     pub payer: Option<Uuid>,
     /// An idempotency key from which the ids are derived: the same key starts only one conversation. Random if the
@@ -100,7 +100,7 @@ pub trait Director: Send + Sync {
     ///
     /// # Errors
     /// [`DirectorError::UnknownWorld`], or a port failed.
-    async fn set_paused(&self, world: &Slug, paused: bool) -> Result<(), DirectorError>;
+    async fn set_paused(&self, world: &Slug, is_paused: bool) -> Result<(), DirectorError>;
 
     /// Sets the pause between lines, for the lines to come, in all processes. Idempotent.
     ///

@@ -37,7 +37,7 @@ pub struct EphemeralStore {
 /// A world's pause state and pace.
 struct WorldSettings {
     name: Slug,
-    paused: bool,
+    is_paused: bool,
     pace: Option<Pace>,
 }
 
@@ -112,12 +112,12 @@ impl EphemeralStore {
         })
     }
 
-    pub fn set_paused(&self, world: &Slug, paused: bool) {
+    pub fn set_paused(&self, world: &Slug, is_paused: bool) {
         self.change(|state| {
             let id = state.world(world);
-            let was_paused = std::mem::replace(&mut state.worlds[id].paused, paused);
-            if was_paused != paused {
-                state.log.log_happening(id, Happening::Paused(paused));
+            let was_paused = std::mem::replace(&mut state.worlds[id].is_paused, is_paused);
+            if was_paused != is_paused {
+                state.log.log_happening(id, Happening::Paused(is_paused));
             }
         });
     }
@@ -143,7 +143,7 @@ impl EphemeralState {
         self.find_world(name).unwrap_or_else(|| {
             self.worlds.push(WorldSettings {
                 name: name.clone(),
-                paused: false,
+                is_paused: false,
                 pace: None,
             });
             self.worlds.len() - 1

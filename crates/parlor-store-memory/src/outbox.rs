@@ -46,7 +46,7 @@ impl Outbox {
         self.count += 1;
         let id = row.envelope.id;
         let row = EphemeralRow {
-            taken_at: (!row.parked).then_some(now),
+            taken_at: (!row.is_parked).then_some(now),
             row,
             world,
             seq: self.count,
@@ -81,7 +81,7 @@ impl Outbox {
             if was_parked {
                 self.parked.remove(&(row.sort_key(), id));
             }
-            row.row.parked = false;
+            row.row.is_parked = false;
             taken.push(row.row.clone());
         }
         taken
@@ -174,7 +174,7 @@ impl EphemeralStore {
                 let world = state.world(&row.envelope.world);
                 let row = OutboxRow {
                     due_at: now,
-                    parked: true,
+                    is_parked: true,
                     ..row
                 };
                 state.outbox.put(world, row, now);
@@ -203,7 +203,7 @@ impl EphemeralState {
                     .rows
                     .get(id)
                     .and_then(|row| self.worlds.get(row.world))
-                    .is_some_and(|world| !world.paused && worlds.contains(&world.name))
+                    .is_some_and(|world| !world.is_paused && worlds.contains(&world.name))
             })
             .take(limit)
             .copied()

@@ -121,7 +121,7 @@ impl EphemeralStore {
         state
             .worlds
             .iter()
-            .any(|settings| settings.name == *world && settings.paused)
+            .any(|settings| settings.name == *world && settings.is_paused)
     }
 
     pub fn pace(&self, world: &Slug) -> Option<Pace> {
@@ -248,7 +248,7 @@ impl EphemeralState {
             message: message_index.map(|position| Arc::clone(&lines[position].message)),
             memory,
             recalled: Vec::new(),
-            paused: settings.paused,
+            is_paused: settings.is_paused,
             pace: settings.pace,
         })
     }

@@ -75,7 +75,7 @@ pub(crate) struct OutboxBundle {
 /// Makes the bundles of a batch, one for each world.
 pub(crate) fn pack(ledger: &Ledger<'_>) -> Vec<OutboxBundle> {
     let mut by_world: BTreeMap<&Slug, Vec<&OutboxRow>> = BTreeMap::new();
-    for row in ledger.sends.values().filter(|row| !row.parked) {
+    for row in ledger.sends.values().filter(|row| !row.is_parked) {
         by_world.entry(&row.envelope.world).or_default().push(row);
     }
     by_world

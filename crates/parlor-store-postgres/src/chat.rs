@@ -187,7 +187,7 @@ fn bind_lines<'q>(
         array(envelopes.clone().map(|e| Some(&e?.world))),
         array(rows.clone().map(|row| Some(&row?.inbox))),
         array(rows.clone().map(|row| Some(row?.due_at))),
-        array(rows.map(|row| Some(row?.parked))),
+        array(rows.map(|row| Some(row?.is_parked))),
         array(envelopes.clone().map(|e| Some(e?.kind()))),
         array(envelopes.clone().map(|e| Some(&e?.recipient))),
         array(envelopes.clone().map(|e| Some(e?.time))),

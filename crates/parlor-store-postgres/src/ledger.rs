@@ -143,7 +143,7 @@ impl<'a> Ledger<'a> {
     pub(crate) fn apply(&mut self, step: &'a Effects) -> Result<CommitOutcome, OrphanMessage> {
         for id in &step.clears {
             // A row that was put back must survive its sender's clear.
-            if self.sends.get(id).is_none_or(|row| !row.parked) {
+            if self.sends.get(id).is_none_or(|row| !row.is_parked) {
                 self.sends.remove(id);
                 self.clears.insert(*id);
             }

@@ -53,7 +53,8 @@ impl Recent {
                 message: said.message.with_order(order),
                 audience: Arc::clone(said.audience),
                 position: prior_counts.get(&id).copied().unwrap_or(0) + said.offset,
-                ends: conversation.is_some_and(|known| known.status == ConversationStatus::Closed),
+                ends_conversation: conversation
+                    .is_some_and(|known| known.status == ConversationStatus::Closed),
             }
         }));
     }

@@ -29,18 +29,22 @@ const MONTHS_SQL: &str =
     "SELECT DISTINCT date_trunc('month', created_at, 'UTC') FROM messages_default";
 
 impl PostgresStore {
-    /// Imports all rows of `source`, or none. The tables must be up to date. `replace` discards their contents.
+    /// Imports all rows of `source`, or none. The tables must be up to date. `may_replace` discards their contents.
     ///
     /// # Errors
     /// Fails if the tables are not empty, or a row doesn't fit.
-    pub async fn import_tables(&self, source: &dyn TableSource, replace: bool) -> PortResult<()> {
+    pub async fn import_tables(
+        &self,
+        source: &dyn TableSource,
+        may_replace: bool,
+    ) -> PortResult<()> {
         let failed = |error: Error| self.failed(WHAT, &error);
         let mut connection = self.private_connection(WHAT).await?;
         let begin = self.begin_sql();
         let mut transaction = connection.begin_with(begin).await.map_err(failed)?;
         let (tables, identity_columns) = shapes(&mut transaction).await.map_err(failed)?;
 
-        if !replace
+        if !may_replace
             && let Some(table) = first_with_rows(&mut transaction, &tables)
                 .await
                 .map_err(failed)?

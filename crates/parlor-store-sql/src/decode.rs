@@ -53,13 +53,13 @@ macro_rules! decode_fields {
 // These types are read by the statements in the stores' own crates.
 decode_fields! {
     AnswerTiming: created_at, latency;
-    Conversation: id, world, kind, parent_id, status, participants, topic, exchanges, carried, created_at, ended_at;
+    Conversation: id, world, kind, parent_id, status, participants, topic, exchanges, inherited_exchanges, created_at, ended_at;
     Cursor: major, minor;
     DeadLetter: id, world, inbox, reason, at, headers, body;
     FeedCounts: following, followers, posts;
     Message: id, conversation_id, parent_id, conversation_kind, order, from, to, text, kind, role, sentiment,
         heard_from, fallback, created_at, quarrel;
-    Occupant: slug, tired, since, arriving;
+    Occupant: slug, tired, since, is_arriving;
     StoreCounts: active, conversations;
     Volume: lines, words;
     Whereabouts: character, place, state, since, tired, moves;

@@ -14,7 +14,7 @@ pub struct Query {
     parameters: ParameterSet,
     /// If the query changes or finds a row, SQLite erases from its files what the transaction has deleted or
     /// overwritten.
-    pub erases: bool,
+    pub erases_deleted: bool,
     /// The query may run longer than PostgreSQL's usual timeout.
     pub is_slow: bool,
     /// Breaking a unique index counts as changing no row. The transaction must end there, and have written nothing.
@@ -42,7 +42,7 @@ impl Query {
         Self {
             statement,
             parameters,
-            erases: false,
+            erases_deleted: false,
             is_slow: false,
             ignores_duplicate: false,
             bytes_max: None,
@@ -53,8 +53,11 @@ impl Query {
         self.erasing_if(true)
     }
 
-    pub(crate) fn erasing_if(self, erases: bool) -> Self {
-        Self { erases, ..self }
+    pub(crate) fn erasing_if(self, erases_deleted: bool) -> Self {
+        Self {
+            erases_deleted,
+            ..self
+        }
     }
 
     pub(crate) fn slow(self) -> Self {

@@ -33,7 +33,7 @@ pub struct CommittedMessage<'a> {
     /// Its position among the conversation's messages of every kind, from 1.
     pub position: i64,
     /// Whether the message ended its conversation, which is then dropped from the cache.
-    pub ends: bool,
+    pub ends_conversation: bool,
 }
 
 /// A scene from the cache, valid if the conversation still has `position` messages.
@@ -128,7 +128,7 @@ impl RecentState {
     /// conversation or doesn't directly follow it.
     fn add(&mut self, line: CommittedMessage<'_>) {
         let id = line.message.conversation_id;
-        if line.ends {
+        if line.ends_conversation {
             self.by_id.remove(&id);
             return;
         }
@@ -189,7 +189,7 @@ mod tests {
             participants: vec!["Ross".into(), "Joey".into()],
             topic: None,
             exchanges: 0,
-            carried: 0,
+            inherited_exchanges: 0,
             created_at: DateTime::UNIX_EPOCH,
             ended_at: None,
         }
@@ -222,7 +222,7 @@ mod tests {
             message: Arc::new(message(n)),
             audience: audience.split(' ').map(Name::from).collect(),
             position: i64::from(n),
-            ends: false,
+            ends_conversation: false,
         }
     }
 
@@ -291,7 +291,7 @@ mod tests {
         tails.note([line(1, "Joey")]);
         assert!(tails.recall(&request(1, 5)).is_some());
         tails.note([CommittedMessage {
-            ends: true,
+            ends_conversation: true,
             ..line(2, "Joey")
         }]);
         assert!(tails.0.lock().by_id.is_empty());

@@ -73,7 +73,7 @@ impl Database for SqliteStore {
 /// Finds the number of a world by its name.
 type WorldLookup<'a> = dyn FnMut(&str) -> Result<Option<i64>> + 'a;
 
-/// Runs a query in the writer's transaction, and honours its flags `ignores_duplicate` and `erases`.
+/// Runs a query in the writer's transaction, and honours its flags `ignores_duplicate` and `erases_deleted`.
 fn run_in_transaction(tx: &mut Tx<'_>, query: &Query) -> Result<QueryOutput> {
     let output = match run(tx.conn, query, &mut |world| tx.world(world).map(Some)) {
         Err(Fault::Sqlite(Error::SqliteFailure(cause, _)))
@@ -83,7 +83,7 @@ fn run_in_transaction(tx: &mut Tx<'_>, query: &Query) -> Result<QueryOutput> {
         }
         output => output?,
     };
-    if query.erases && output.count > 0 {
+    if query.erases_deleted && output.count > 0 {
         tx.erase();
     }
     Ok(output)

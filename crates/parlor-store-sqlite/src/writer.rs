@@ -32,7 +32,7 @@ pub(crate) struct Tx<'c> {
     /// Whether this transaction has added to the log of changes.
     has_logged: bool,
     /// Whether a request has called [`Self::erase`].
-    erases: bool,
+    erases_deleted: bool,
     /// The writer's cache of world ids.
     worlds: &'c mut HashMap<String, i64>,
 }
@@ -57,7 +57,7 @@ impl Tx<'_> {
 
     /// Requests that the data this transaction deletes be erased from the files too.
     pub(crate) fn erase(&mut self) {
-        self.erases = true;
+        self.erases_deleted = true;
     }
 
     /// A world's numeric id, created if the world is new.
@@ -359,7 +359,7 @@ impl WriterThread {
             now,
             last_change: None,
             has_logged: false,
-            erases: false,
+            erases_deleted: false,
             worlds: &mut self.worlds,
         };
 
@@ -369,7 +369,7 @@ impl WriterThread {
 
         let has_logged = tx.has_logged;
         // A request for erasure is stored with the deletion, and the eraser is woken after the commit.
-        let eraser = if tx.erases {
+        let eraser = if tx.erases_deleted {
             self.eraser.as_ref()
         } else {
             None

@@ -158,7 +158,7 @@ impl BusUnderTest {
             inboxes: vec![bind("ross"), bind("rachel"), bind("joey")],
             dead_letters: format!("{}-dead-letters", self.world),
             cast_group: format!("{}-cast", self.world),
-            passing: false,
+            is_transient: false,
         }
     }
 
@@ -350,7 +350,7 @@ pub async fn a_declared_inbox_receives_what_is_published(stage: &BusUnderTest) {
     let delivery = take(&mut *subscription, 1).await.remove(0);
     assert_eq!(delivery.content, Ok(stage.envelope(0)));
     assert_eq!(delivery.inbox, stage.inbox("ross"));
-    assert!(!delivery.redelivered, "it was not handed out before");
+    assert!(!delivery.is_redelivered, "it was not handed out before");
 }
 
 /// A published message reaches the inbox that it names and no other one.
@@ -541,7 +541,7 @@ pub async fn a_released_delivery_comes_again(stage: &BusUnderTest) {
     settle(&*subscription, vec![(released, Verdict::Release)]).await;
     let again = take(&mut *subscription, 1).await;
     assert_eq!(ids_of(&again), vec![id]);
-    assert!(again[0].redelivered, "it was handed out before");
+    assert!(again[0].is_redelivered, "it was handed out before");
     deliveries.extend(again);
     acknowledge(&*subscription, deliveries).await;
     stage.until_ready("ross", 0).await;

@@ -313,7 +313,7 @@ impl Director for WorldDirector {
             topic: request.topic,
             message: request.message,
             // A dialect that keeps own life scripted overrides the request.
-            scripted: request.scripted
+            is_scripted: request.is_scripted
                 || runtime
                     .dialects
                     .values()
@@ -368,11 +368,15 @@ impl Director for WorldDirector {
         closed.ok_or(DirectorError::UnknownConversation(id))
     }
 
-    async fn set_paused(&self, world: &Slug, paused: bool) -> Result<(), DirectorError> {
+    async fn set_paused(&self, world: &Slug, is_paused: bool) -> Result<(), DirectorError> {
         // This fails for an unknown world.
         self.runtime(world)?;
         let now = self.runner.clock().now();
-        Ok(self.runner.store().set_paused(world, paused, now).await?)
+        Ok(self
+            .runner
+            .store()
+            .set_paused(world, is_paused, now)
+            .await?)
     }
 
     async fn set_pace(&self, world: &Slug, pace: Pace) -> Result<(), DirectorError> {

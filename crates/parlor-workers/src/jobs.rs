@@ -17,9 +17,9 @@ const POLL_EVERY: Duration = Duration::from_millis(500);
 pub struct JobsRole {
     pub world: Slug,
     /// The world's characters travel, so the role begins a travel run instead.
-    pub travels: bool,
+    pub begins_travel_run: bool,
     /// Whether to run forever; otherwise the role only ensures one conversation at startup.
-    pub always: bool,
+    pub runs_forever: bool,
     /// Generates the key of each new conversation.
     pub keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
     pub worlds: Worlds,
@@ -33,7 +33,7 @@ impl JobsRole {
         let mut backoff = Backoff::new((self.keys)());
         loop {
             let pause = match self.ensure_activity().await {
-                Ok(()) if !self.always => return,
+                Ok(()) if !self.runs_forever => return,
                 Ok(()) => {
                     backoff = Backoff::new((self.keys)());
                     POLL_EVERY
@@ -54,7 +54,7 @@ impl JobsRole {
     /// there has been none.
     async fn ensure_activity(&self) -> Result<(), DirectorError> {
         let world = &self.world;
-        if self.travels {
+        if self.begins_travel_run {
             if self.store.run(world).await?.is_none() {
                 let run = self.director.begin_run(world, (self.keys)()).await?;
                 tracing::info!(%world, %run, "began a run");

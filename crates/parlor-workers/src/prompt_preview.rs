@@ -209,7 +209,7 @@ async fn load_scene(
     let is_first = message.is_none();
     let conversation = Conversation {
         // Rewind the conversation to just before the line.
-        exchanges: record.conversation.carried + order - 1,
+        exchanges: record.conversation.inherited_exchanges + order - 1,
         status: ConversationStatus::Active,
         ended_at: None,
         ..Arc::unwrap_or_clone(record.conversation)

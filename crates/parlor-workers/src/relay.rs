@@ -63,7 +63,7 @@ struct RelayState {
     bus: Arc<dyn Bus>,
     local: LocalInboxes,
     /// Whether this process sweeps the outbox for rows that nobody is sending.
-    sweeps: bool,
+    sweeps_outbox: bool,
 }
 
 /// The service behind the handles of one process.
@@ -80,15 +80,19 @@ pub struct Relay {
 }
 
 impl Relay {
-    /// With `sweeps`, the outbox of the runner's worlds is swept for rows that nobody is sending.
-    pub fn new(runner: Arc<StepRunner>, bus: Arc<dyn Bus>, sweeps: bool) -> (Self, RelayHandle) {
+    /// With `sweeps_outbox`, the outbox of the runner's worlds is swept for rows that nobody is sending.
+    pub fn new(
+        runner: Arc<StepRunner>,
+        bus: Arc<dyn Bus>,
+        sweeps_outbox: bool,
+    ) -> (Self, RelayHandle) {
         let (sender, delayed_rows) = mpsc::channel(BATCHES_MAX);
         let started = runner.clock().now();
         let shared = Arc::new(RelayState {
             local: LocalInboxes::new(runner.clone()),
             runner,
             bus,
-            sweeps,
+            sweeps_outbox,
         });
         let handle = RelayHandle {
             shared: shared.clone(),
@@ -131,7 +135,7 @@ impl Relay {
                 () = tokio::time::sleep(wait), if !waiting.is_empty() => {
                     self.send_due(&mut waiting).await;
                 }
-                _ = sweep.tick(), if self.shared.sweeps => {
+                _ = sweep.tick(), if self.shared.sweeps_outbox => {
                     self.sweep().await;
                     // With a slow store the next sweep is due at once, and would win every time.
                     self.send_due(&mut waiting).await;
@@ -277,7 +281,7 @@ impl RelayHandle {
     /// Postpones the row of a local event, if another process sweeps the outbox. A model may take longer than
     /// [`IN_FLIGHT_MAX`] to answer, and that process must not ask it again in the meantime.
     pub fn reserved(&self, mut row: OutboxRow) -> OutboxRow {
-        if !self.shared.sweeps && self.local().is_local(&row.envelope) {
+        if !self.shared.sweeps_outbox && self.local().is_local(&row.envelope) {
             row.due_at += LOCAL_ANSWER_MAX;
         }
         row
@@ -342,7 +346,7 @@ impl RelayState {
         let mut results = self.deliver(&batch).await;
         self.deliver_renamed(&mut batch, &mut results).await;
 
-        let durable = self.bus.capabilities().durable;
+        let durable = self.bus.capabilities().is_durable;
         let mut clearable = Vec::with_capacity(batch.len());
         for (outgoing, result) in batch.iter().zip(results) {
             match result {

@@ -134,7 +134,7 @@ impl PlaceWatch {
                 },
             };
             self.heartbeats.insert(role.id, heartbeat);
-            if !role.ended && now <= LeaseTerm::PLACE.until(heartbeat.noticed_at) {
+            if !role.has_ended && now <= LeaseTerm::PLACE.until(heartbeat.noticed_at) {
                 living.push(role);
             }
         }

@@ -151,7 +151,7 @@ pub async fn import_catalogue(
     store: &dyn Catalogue,
     world: &World,
     cards: Vec<(Slug, Card)>,
-    replace: bool,
+    may_replace: bool,
 ) -> anyhow::Result<Vec<UnpackedCharacter>> {
     let existing = store.catalogue(&world.name).await?;
     let mut importer = CardImporter::new(store, world);
@@ -161,7 +161,7 @@ pub async fn import_catalogue(
         if !is_in_catalogue(store, world, &existing, &slug, &card).await? {
             let options = ImportOptions {
                 slug: SlugChoice::Preferred(slug.clone()),
-                replace,
+                may_replace,
                 requester: Requester::Operator,
                 id: random_id(),
             };

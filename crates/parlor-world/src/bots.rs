@@ -149,7 +149,7 @@ impl World {
                     key: inbox.clone(),
                 })
                 .collect(),
-            passing: true,
+            is_transient: true,
             ..self.routing.topology(&self.name, &[])
         }
     }

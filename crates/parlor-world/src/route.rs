@@ -277,7 +277,7 @@ impl Routing {
             inboxes,
             dead_letters: format!("{}-dead-letters", self.prefixed_world_name(world)),
             cast_group: format!("{}-cast", self.prefixed_world_name(world)),
-            passing: false,
+            is_transient: false,
         }
     }
 }

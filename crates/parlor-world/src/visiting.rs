@@ -14,7 +14,7 @@ pub struct Visiting {
     /// The stage that its file names; `None`: the one that fits its mechanics.
     pub stage: Option<WorldStage>,
     /// Whether people may send their first lines without an account.
-    pub guests: bool,
+    pub admits_guests: bool,
     /// Pictures of the cast, by slug.
     pub faces: Arc<BTreeMap<Slug, Face>>,
     /// What characters answer a person when no language model speaks for them.

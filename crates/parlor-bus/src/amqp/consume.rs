@@ -315,7 +315,7 @@ impl ChannelConsumer {
             },
             inbox: inbox.to_owned(),
             content: wire::decode(&message),
-            redelivered: received.redelivered,
+            is_redelivered: received.redelivered,
         };
         channel.take(received.delivery_tag, message);
         delivery

@@ -100,8 +100,8 @@ impl Bus for AmqpBus {
     fn capabilities(&self) -> BusCapabilities {
         BusCapabilities {
             name: "amqp",
-            durable: true,
-            shared: true,
+            is_durable: true,
+            is_shared: true,
             has_transient_inboxes: true,
         }
     }

@@ -122,7 +122,7 @@ impl Topologies {
 /// True if two topologies declare the same things for the same world, apart from their inboxes.
 fn has_same_setup(known: &Topology, other: &Topology) -> bool {
     known.world == other.world
-        && known.passing == other.passing
+        && known.is_transient == other.is_transient
         && known.exchange == other.exchange
         && known.exchange_kind == other.exchange_kind
         && known.dead_letters == other.dead_letters
@@ -294,7 +294,7 @@ async fn declare_inbox(
     arguments.insert(short("x-dead-letter-exchange"), long(""));
     let dead_letters = long(topology.dead_letters.clone());
     arguments.insert(short("x-dead-letter-routing-key"), dead_letters);
-    if topology.passing {
+    if topology.is_transient {
         arguments.insert(
             short("x-expires"),
             AMQPValue::LongUInt(ABANDONED_INBOX_EXPIRY_MS),
@@ -360,7 +360,7 @@ mod tests {
             inboxes: bindings.iter().map(bind).collect(),
             dead_letters: "friends-dead-letters".into(),
             cast_group: "friends-cast".into(),
-            passing: false,
+            is_transient: false,
         }
     }
 

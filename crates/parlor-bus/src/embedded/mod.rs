@@ -53,8 +53,8 @@ impl Bus for EmbeddedBus {
     fn capabilities(&self) -> BusCapabilities {
         BusCapabilities {
             name: "embedded",
-            durable: false,
-            shared: false,
+            is_durable: false,
+            is_shared: false,
             has_transient_inboxes: true,
         }
     }
@@ -238,7 +238,7 @@ impl EmbeddedState {
             inbox: delivery.inbox,
             envelope,
             due_at: now,
-            parked: true,
+            is_parked: true,
         };
         self.store.save_dead_letter(letter, Some(row)).await
     }

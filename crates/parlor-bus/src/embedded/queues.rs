@@ -20,7 +20,7 @@ const IDLE_CAPACITY_MAX: usize = 64;
 #[derive(Debug, Clone)]
 pub(super) struct QueuedEnvelope {
     seq: u64,
-    redelivered: bool,
+    is_redelivered: bool,
     envelope: Arc<Envelope>,
 }
 
@@ -33,14 +33,14 @@ struct InboxQueue {
     /// The number of unsettled deliveries.
     unsettled: usize,
     /// The inbox was removed. Its slot is freed once all its deliveries are settled.
-    removed: bool,
+    is_removed: bool,
 }
 
 #[derive(Debug)]
 struct InboxConsumer {
     consumer: u64,
     /// The inbox is in the consumer's ready list.
-    listed: bool,
+    is_listed: bool,
 }
 
 /// The state of one subscription.
@@ -68,7 +68,7 @@ pub(super) struct Queues {
     waiting: usize,
     /// Next `seq`, tag or consumer number.
     counter: u64,
-    closed: bool,
+    is_closed: bool,
 }
 
 impl Queues {
@@ -78,7 +78,7 @@ impl Queues {
     }
 
     pub(super) fn check_open(&self) -> PortResult<()> {
-        if self.closed {
+        if self.is_closed {
             return Err(closed("embedded bus"));
         }
         Ok(())
@@ -118,7 +118,7 @@ impl Queues {
                 waiting: VecDeque::new(),
                 consumers: Vec::new(),
                 unsettled: 0,
-                removed: false,
+                is_removed: false,
             };
             let slot = self.store_in_free_slot(inbox);
             self.slots_by_name.insert(name, slot);
@@ -150,7 +150,7 @@ impl Queues {
             }
             self.slots_by_name.remove(name.as_str());
             let inbox = &mut self.inboxes[slot];
-            inbox.removed = true;
+            inbox.is_removed = true;
             removed.push(slot);
             let waiting = std::mem::take(&mut inbox.waiting);
             self.waiting -= waiting.len();
@@ -177,7 +177,7 @@ impl Queues {
 
     /// Frees a removed inbox's slot once it has no unsettled deliveries.
     fn vacate(&mut self, slot: usize) {
-        if self.inboxes[slot].removed && self.inboxes[slot].unsettled == 0 {
+        if self.inboxes[slot].is_removed && self.inboxes[slot].unsettled == 0 {
             self.free.push(slot);
         }
     }
@@ -195,7 +195,7 @@ impl Queues {
         self.waiting += 1;
         self.inboxes[inbox].waiting.push_back(QueuedEnvelope {
             seq,
-            redelivered: false,
+            is_redelivered: false,
             envelope,
         });
         self.announce(inbox);
@@ -205,9 +205,9 @@ impl Queues {
     /// Adds the inbox to the ready list of each of its consumers, unless it is already there.
     fn announce(&mut self, inbox: usize) {
         let consumers = self.inboxes[inbox].consumers.iter_mut();
-        for attached in consumers.filter(|attached| !attached.listed) {
+        for attached in consumers.filter(|attached| !attached.is_listed) {
             if let Some(consumer) = self.consumers.get_mut(&attached.consumer) {
-                attached.listed = true;
+                attached.is_listed = true;
                 consumer.ready.push_back(inbox);
                 consumer.wake.notify_one();
             }
@@ -244,7 +244,7 @@ impl Queues {
             self.inboxes[inbox].consumers.reserve_exact(1);
             self.inboxes[inbox].consumers.push(InboxConsumer {
                 consumer: id,
-                listed: false,
+                is_listed: false,
             });
             if !self.inboxes[inbox].waiting.is_empty() {
                 self.announce(inbox);
@@ -274,12 +274,12 @@ impl Queues {
 
     /// Requeues an envelope at its position in publish order, unless its inbox was removed.
     fn put_back(&mut self, inbox: usize, mut waiting: QueuedEnvelope) {
-        if self.inboxes[inbox].removed {
+        if self.inboxes[inbox].is_removed {
             return self.vacate(inbox);
         }
         let queue = &mut self.inboxes[inbox].waiting;
         let position = queue.partition_point(|other| other.seq < waiting.seq);
-        waiting.redelivered = true;
+        waiting.is_redelivered = true;
         queue.insert(position, waiting);
         self.waiting += 1;
         self.announce(inbox);
@@ -323,7 +323,7 @@ impl Queues {
                 },
                 inbox: inbox.name.as_ref().to_owned(),
                 content: Ok(Arc::clone(&next.envelope)),
-                redelivered: next.redelivered,
+                is_redelivered: next.is_redelivered,
             });
             consumer.unsettled.insert(self.counter, (slot, next));
         }
@@ -379,7 +379,7 @@ impl Queues {
 
     /// Stops accepting envelopes and wakes all consumers.
     pub(super) fn close(&mut self) {
-        self.closed = true;
+        self.is_closed = true;
         for consumer in self.consumers.values() {
             consumer.wake.notify_one();
         }
@@ -394,7 +394,7 @@ impl InboxQueue {
             .iter_mut()
             .find(|attached| attached.consumer == consumer)
         {
-            attached.listed = false;
+            attached.is_listed = false;
         }
         if self.waiting.capacity() > IDLE_CAPACITY_MAX {
             self.waiting = VecDeque::new();

@@ -87,7 +87,7 @@ impl FaultyBus {
 impl Bus for FaultyBus {
     async fn publish(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
         if let Err(error) = self.link.reach().await {
-            if self.inner.capabilities().durable {
+            if self.inner.capabilities().is_durable {
                 return vec![Err(error); batch.len()];
             }
             self.publish_later(batch.to_vec());

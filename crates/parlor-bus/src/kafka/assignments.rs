@@ -50,7 +50,7 @@ struct WaitingRecord {
     /// The number of its partition's assignment.
     number: u32,
     offset: i64,
-    redelivered: bool,
+    is_redelivered: bool,
 }
 
 impl Assignments {
@@ -117,7 +117,7 @@ impl Assignments {
             self.waiting.push_back(WaitingRecord {
                 number,
                 offset,
-                redelivered: false,
+                is_redelivered: false,
             });
             self.waiting_bytes += bytes;
         }
@@ -152,7 +152,7 @@ impl Assignments {
             let Some(WaitingRecord {
                 number,
                 offset,
-                redelivered,
+                is_redelivered: redelivered,
             }) = self.waiting.pop_front()
             else {
                 break;
@@ -175,7 +175,7 @@ impl Assignments {
                 },
                 inbox: assigned.partition.0.to_string(),
                 content: wire::decode(&held.record),
-                redelivered,
+                is_redelivered: redelivered,
             });
         }
         deliveries
@@ -212,7 +212,7 @@ impl Assignments {
             self.waiting.push_front(WaitingRecord {
                 number: token.lane,
                 offset,
-                redelivered: true,
+                is_redelivered: true,
             });
         }
     }

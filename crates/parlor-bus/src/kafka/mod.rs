@@ -76,8 +76,8 @@ impl Bus for KafkaBus {
     fn capabilities(&self) -> BusCapabilities {
         BusCapabilities {
             name: "kafka",
-            durable: true,
-            shared: true,
+            is_durable: true,
+            is_shared: true,
             has_transient_inboxes: false,
         }
     }

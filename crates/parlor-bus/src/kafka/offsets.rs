@@ -20,7 +20,7 @@ pub(super) struct Offsets<T> {
     /// The highest received offset plus one; `None` before the first record.
     next: Option<i64>,
     /// There is something to commit.
-    dirty: bool,
+    has_uncommitted: bool,
 }
 
 impl<T> Offsets<T> {
@@ -30,7 +30,7 @@ impl<T> Offsets<T> {
             unsettled: BTreeMap::new(),
             settled: decode_metadata(metadata),
             next: None,
-            dirty: false,
+            has_uncommitted: false,
         }
     }
 
@@ -43,7 +43,7 @@ impl<T> Offsets<T> {
         // The partition's previous owner has settled this record out of order.
         if self.settled.contains(&offset) {
             self.prune_settled();
-            self.dirty = true;
+            self.has_uncommitted = true;
             return false;
         }
         self.unsettled.insert(offset, record);
@@ -67,7 +67,7 @@ impl<T> Offsets<T> {
         let record = self.unsettled.remove(&offset)?;
         self.settled.insert(offset);
         self.prune_settled();
-        self.dirty = true;
+        self.has_uncommitted = true;
         Some(record)
     }
 
@@ -88,10 +88,10 @@ impl<T> Offsets<T> {
 
     /// Offset and metadata to commit, when there is something new.
     pub(super) fn take_commit(&mut self) -> Option<(i64, String)> {
-        if !self.dirty {
+        if !self.has_uncommitted {
             return None;
         }
-        self.dirty = false;
+        self.has_uncommitted = false;
 
         let floor = self.floor()?;
         Some((floor, encode_metadata(floor, &self.settled)))
@@ -99,7 +99,7 @@ impl<T> Offsets<T> {
 
     /// Marks the current offset to be committed again, after a failed commit.
     pub(super) fn commit_again(&mut self) {
-        self.dirty = self.next.is_some();
+        self.has_uncommitted = self.next.is_some();
     }
 }
 

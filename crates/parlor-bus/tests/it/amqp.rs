@@ -145,7 +145,7 @@ pub(crate) fn topology(world: &Slug) -> Topology {
         }],
         dead_letters: format!("{world}-dead-letters"),
         cast_group: format!("{world}-cast"),
-        passing: false,
+        is_transient: false,
     }
 }
 
@@ -377,7 +377,7 @@ async fn many_small_subscriptions_need_few_channels() {
     for (n, binding) in topology.inboxes.iter().enumerate().step_by(3) {
         let mut next = listen(&bus, &binding.inbox).await;
         let came = within(20, next.next(8)).await.unwrap();
-        assert!(came[0].redelivered);
+        assert!(came[0].is_redelivered);
         assert_eq!(
             came[0].content.as_ref().unwrap().id,
             envelope(&topology.world, n as u128).id
@@ -734,7 +734,7 @@ async fn a_conversation_inbox_cannot_reuse_a_permanent_queue() {
     let bus = connect(&url()).await;
     bus.declare(&topology).await.unwrap();
     let of_a_pair = Topology {
-        passing: true,
+        is_transient: true,
         ..topology.clone()
     };
     let error = bus.declare(&of_a_pair).await.unwrap_err();

@@ -60,7 +60,7 @@ fn topology(world: &Slug, inboxes: Vec<String>) -> Topology {
         inboxes: inboxes.into_iter().map(bind).collect(),
         dead_letters: format!("{world}-dead-letters"),
         cast_group: format!("{world}-cast"),
-        passing: false,
+        is_transient: false,
     }
 }
 
@@ -139,7 +139,7 @@ async fn a_dead_letter_that_cannot_be_stored_is_redelivered() {
     assert!(error.is_retryable());
     store.set_away(false);
     let again = within(subscription.next(1)).await.unwrap().remove(0);
-    assert!(again.redelivered);
+    assert!(again.is_redelivered);
     subscription
         .settler()
         .settle(vec![(again, verdict)])

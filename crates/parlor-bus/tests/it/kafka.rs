@@ -87,7 +87,7 @@ pub(crate) fn topology(world: &Slug) -> Topology {
         }],
         dead_letters: format!("{world}.dead-letters"),
         cast_group: format!("{world}-cast"),
-        passing: false,
+        is_transient: false,
     }
 }
 

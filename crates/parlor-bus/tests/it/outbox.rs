@@ -99,7 +99,7 @@ impl OutboxStore for MemoryOutbox {
             let rows = taken.into_iter().filter_map(|(_, row)| row);
             self.parked.lock().extend(rows.map(|row| OutboxRow {
                 due_at: now,
-                parked: true,
+                is_parked: true,
                 ..row
             }));
         }

@@ -52,7 +52,7 @@ pub fn active<'b>(book: &'b Book, talk: &LoreContext<'_>) -> Vec<ActiveEntry<'b>
 fn by_drop_order(a: &Activation<'_>, b: &Activation<'_>, has_priorities: bool) -> Ordering {
     let importance = a.entry.importance().total_cmp(&b.entry.importance());
     let is_explicit =
-        has_priorities || a.entry.decorators.dispensable != b.entry.decorators.dispensable;
+        has_priorities || a.entry.decorators.is_dispensable != b.entry.decorators.is_dispensable;
     let explicit = if is_explicit {
         importance
     } else {

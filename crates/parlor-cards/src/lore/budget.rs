@@ -42,7 +42,7 @@ impl LoreBudget {
 pub struct TokenRequest {
     pub tokens: usize,
     /// The entry is always included, truncated if necessary.
-    pub constant: bool,
+    pub is_constant: bool,
     /// The lowest are dropped first.
     pub priority: f64,
 }
@@ -60,7 +60,7 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
     });
     let (constant, others): (Vec<usize>, Vec<usize>) = by_priority
         .into_iter()
-        .partition(|index| requests[*index].constant);
+        .partition(|index| requests[*index].is_constant);
 
     let used = share_among_constant(requests, constant, budget, &mut shares);
 
@@ -109,10 +109,10 @@ fn share_among_constant(
 mod tests {
     use super::*;
 
-    fn request(tokens: usize, constant: bool, priority: f64) -> TokenRequest {
+    fn request(tokens: usize, is_constant: bool, priority: f64) -> TokenRequest {
         TokenRequest {
             tokens,
-            constant,
+            is_constant,
             priority,
         }
     }

@@ -8,7 +8,7 @@ use crate::limits::LORE_WRITTEN_KEYS_MAX;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Decorators {
     /// True when there are any, known or not.
-    pub any: bool,
+    pub has_any: bool,
     /// True if one was ignored, and had no usable fallback.
     pub has_unknown: bool,
     /// Inactive until the character has said this many lines.
@@ -19,7 +19,7 @@ pub struct Decorators {
     pub scan_depth: Option<u32>,
     /// Only when the conversation was opened with this greeting.
     pub greeting: Option<usize>,
-    pub activate: bool,
+    pub forces_activation: bool,
     /// Never active, unless `activate`.
     pub dont_activate: bool,
     /// At least one of these keys must also match.
@@ -27,7 +27,7 @@ pub struct Decorators {
     /// None of these keys may match.
     pub exclude_keys: Vec<String>,
     /// Dropped first when lore exceeds its budget.
-    pub dispensable: bool,
+    pub is_dispensable: bool,
     /// Whether keys match only whole words, or also inside other words.
     pub whole_words: Option<bool>,
     /// The chance that an active entry is included, in percent.
@@ -62,10 +62,10 @@ impl Decorators {
                 rest.push_str(line);
                 continue;
             }
-            parser.decorators.any = true;
+            parser.decorators.has_any = true;
         }
 
-        if !parser.decorators.any {
+        if !parser.decorators.has_any {
             return (Self::default(), content.to_owned());
         }
         parser.decorators.has_unknown |= !understood;
@@ -90,9 +90,9 @@ impl DecoratorParser {
         let number = value.parse::<u32>().ok();
         let decorators = &mut self.decorators;
         match name {
-            "activate" => decorators.activate = true,
+            "activate" => decorators.forces_activation = true,
             "dont_activate" => decorators.dont_activate = true,
-            "ignore_on_max_context" => decorators.dispensable = true,
+            "ignore_on_max_context" => decorators.is_dispensable = true,
             // These three are Risu's.
             "match_full_word" => return set_if_unset(&mut decorators.whole_words, Some(true)),
             "match_partial_word" => return set_if_unset(&mut decorators.whole_words, Some(false)),

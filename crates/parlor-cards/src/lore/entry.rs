@@ -69,11 +69,11 @@ pub struct LoreEntry {
     /// What goes into the prompt, without decorators.
     pub content: String,
     /// False disables the entry, regardless of its other settings.
-    pub enabled: bool,
+    pub is_enabled: bool,
     /// Active without any key.
-    pub constant: bool,
+    pub is_constant: bool,
     /// Needs secondary keys as well.
-    pub selective: bool,
+    pub is_selective: bool,
     pub logic: Logic,
     /// The chance that an active entry is included, 0..=1.
     pub probability: f64,
@@ -227,7 +227,7 @@ impl<'a> EntrySettings<'a> {
             } else {
                 Patterns::None
             },
-            exact: self.flag("case_sensitive").unwrap_or(false),
+            is_case_sensitive: self.flag("case_sensitive").unwrap_or(false),
             whole: if !whole.unwrap_or(is_sillytavern) {
                 WholeWords::No
             } else if is_sillytavern {
@@ -292,9 +292,9 @@ impl LoreEntry {
             additional,
             excluded,
             content,
-            enabled: object.flag("enabled").unwrap_or(true),
-            constant: object.flag("constant").unwrap_or(false),
-            selective: object.flag("selective").unwrap_or(false),
+            is_enabled: object.flag("enabled").unwrap_or(true),
+            is_constant: object.flag("constant").unwrap_or(false),
+            is_selective: object.flag("selective").unwrap_or(false),
             logic: settings.logic(),
             probability: decorators.probability.map_or_else(
                 || settings.probability(),
@@ -354,13 +354,13 @@ impl LoreEntry {
 
     /// True if the entry goes into every prompt, truncated if necessary.
     pub fn is_constant(&self) -> bool {
-        (self.constant || self.decorators.activate || self.ignores_budget)
-            && !self.decorators.dispensable
+        (self.is_constant || self.decorators.forces_activation || self.ignores_budget)
+            && !self.decorators.is_dispensable
     }
 
     /// The rank by which entries are dropped when they don't fit, lowest first.
     pub(super) fn importance(&self) -> f64 {
-        if self.decorators.dispensable {
+        if self.decorators.is_dispensable {
             f64::NEG_INFINITY
         } else {
             self.priority.unwrap_or(self.order)
@@ -374,7 +374,7 @@ impl LoreEntry {
 
     /// False if nothing can activate the entry.
     pub(super) fn can_be_activated(&self) -> bool {
-        self.constant || self.decorators.activate || !self.keys.is_empty()
+        self.is_constant || self.decorators.forces_activation || !self.keys.is_empty()
     }
 }
 

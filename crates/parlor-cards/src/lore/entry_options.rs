@@ -64,7 +64,7 @@ impl LoreEntryOptions {
             depth: settings.count("depth").unwrap_or(DEFAULT_DEPTH),
             // A percentage, rounded to two decimals.
             probability: (settings.probability() * 10_000.0).round() / 100.0,
-            case_sensitive: style.exact,
+            case_sensitive: style.is_case_sensitive,
             whole_words: style.whole != WholeWords::No,
             scan_depth: settings.count("scan_depth"),
             sticky: settings.count("sticky").unwrap_or(0),

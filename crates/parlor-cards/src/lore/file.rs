@@ -54,7 +54,7 @@ impl Lorebook {
     pub fn warnings(&self) -> Vec<String> {
         let mut warnings = Vec::new();
         let book = super::Book::read(&self.book, &mut warnings);
-        let enabled = book.entries.iter().filter(|entry| entry.enabled);
+        let enabled = book.entries.iter().filter(|entry| entry.is_enabled);
         warnings.extend(IgnoredMacros::warnings(
             enabled.map(|entry| entry.content.as_str()),
         ));

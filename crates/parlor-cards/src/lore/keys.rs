@@ -49,7 +49,7 @@ struct PlainKeys {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 struct PlainMatch {
     /// Case-sensitive.
-    exact: bool,
+    is_case_sensitive: bool,
     whole: WholeWords,
 }
 
@@ -63,7 +63,7 @@ pub(super) struct NamedKey {
 
 impl NamedKey {
     pub(super) fn is_in(&self, text: &str) -> bool {
-        let text = if self.matching.exact {
+        let text = if self.matching.is_case_sensitive {
             text
         } else {
             &text.to_lowercase()
@@ -101,7 +101,7 @@ impl LoreKeys {
             .iter()
             .map(|key| {
                 let mut text = filling.fill("lore/key", &key.text);
-                if !key.matching.exact {
+                if !key.matching.is_case_sensitive {
                     text = text.to_lowercase();
                 }
                 NamedKey { text, ..*key }
@@ -121,7 +121,7 @@ impl LoreKeys {
     ) {
         let mut folded = None;
         for keys in &self.plain {
-            let text = if keys.matching.exact {
+            let text = if keys.matching.is_case_sensitive {
                 text
             } else {
                 folded.get_or_insert_with(|| text.to_lowercase())
@@ -191,7 +191,7 @@ pub(super) enum Patterns {
 pub(super) struct KeyStyle {
     pub(super) patterns: Patterns,
     /// Case-sensitive.
-    pub(super) exact: bool,
+    pub(super) is_case_sensitive: bool,
     pub(super) whole: WholeWords,
 }
 
@@ -203,10 +203,12 @@ impl KeyStyle {
             Patterns::All => true,
         };
         if is_pattern {
-            return KeyForm::Pattern { exact: self.exact };
+            return KeyForm::Pattern {
+                is_case_sensitive: self.is_case_sensitive,
+            };
         }
         let matching = PlainMatch {
-            exact: self.exact,
+            is_case_sensitive: self.is_case_sensitive,
             // As in SillyTavern, a key of several words matches anywhere.
             whole: if text.trim().contains(char::is_whitespace) {
                 WholeWords::No
@@ -227,7 +229,7 @@ impl KeyStyle {
 enum KeyForm {
     Plain(PlainMatch),
     Named(PlainMatch),
-    Pattern { exact: bool },
+    Pattern { is_case_sensitive: bool },
 }
 
 #[derive(Debug, Default)]
@@ -263,7 +265,7 @@ impl KeysBuilder {
     /// exceeds a limit, or is a pattern that can't be compiled.
     fn add_one(&mut self, name: &str, text: &str, form: KeyForm) -> Option<KeyId> {
         let key = match form {
-            KeyForm::Plain(matching) if !matching.exact => text.trim().to_lowercase(),
+            KeyForm::Plain(matching) if !matching.is_case_sensitive => text.trim().to_lowercase(),
             KeyForm::Plain(_) | KeyForm::Named(_) => text.trim().to_owned(),
             KeyForm::Pattern { .. } => text.to_owned(),
         };
@@ -288,7 +290,10 @@ impl KeysBuilder {
         self.named_count += usize::from(is_named);
         // An unusable pattern still took time to compile, so it counts too.
         self.pattern_count += usize::from(is_pattern);
-        if let KeyForm::Pattern { exact } = form {
+        if let KeyForm::Pattern {
+            is_case_sensitive: exact,
+        } = form
+        {
             match compile(&key, exact) {
                 Ok(pattern) => self.compiled.push((pattern, self.keys.len())),
                 Err(reason) => {
@@ -408,9 +413,10 @@ fn is_regex_literal(text: &str) -> bool {
 }
 
 /// Compiles a regular expression, bare (`storm|gale`) or delimited as in other languages (`/storm|gale/i`). A bare
-/// one is case-insensitive unless `exact` is set.
-fn compile(text: &str, exact: bool) -> Result<Regex, String> {
-    let (pattern, flags) = delimited(text).unwrap_or((text, if exact { "" } else { "i" }));
+/// one is case-insensitive unless `is_case_sensitive` is set.
+fn compile(text: &str, is_case_sensitive: bool) -> Result<Regex, String> {
+    let (pattern, flags) =
+        delimited(text).unwrap_or((text, if is_case_sensitive { "" } else { "i" }));
     let syntax = syntax::Config::new()
         .case_insensitive(flags.contains('i'))
         .multi_line(flags.contains('m'))

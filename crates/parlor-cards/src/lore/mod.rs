@@ -77,7 +77,7 @@ pub struct Lore {
     pub place: LorePlace,
     pub role: LoreRole,
     /// Goes into every prompt, truncated if necessary.
-    pub constant: bool,
+    pub is_constant: bool,
     /// The rank by which entries are dropped when they don't fit, lowest first.
     pub priority: f64,
 }
@@ -88,7 +88,7 @@ pub struct Lore {
 pub struct Book {
     pub name: String,
     /// True if the contents of active entries are searched as well.
-    pub recursive: bool,
+    pub is_recursive: bool,
     /// In the book's order.
     pub entries: Vec<LoreEntry>,
     /// True if it gets SillyTavern's defaults, which that program doesn't write into its files.
@@ -125,7 +125,7 @@ impl Book {
         let is_of_sillytavern = entries.iter().any(|entry| entry.is_of_sillytavern);
         let book = Self {
             name: book.text("name"),
-            recursive: book.flag("recursive_scanning").unwrap_or(is_of_sillytavern),
+            is_recursive: book.flag("recursive_scanning").unwrap_or(is_of_sillytavern),
             is_of_sillytavern,
             entries,
             keys,
@@ -150,7 +150,7 @@ impl Book {
     }
 
     pub fn has_decorators(&self) -> bool {
-        self.entries.iter().any(|entry| entry.decorators.any)
+        self.entries.iter().any(|entry| entry.decorators.has_any)
     }
 }
 
@@ -186,7 +186,7 @@ impl ActiveEntry<'_> {
             text: trim_blank_rows(&text)?,
             place: entry.decorators.place.unwrap_or(entry.place),
             role: entry.decorators.role.unwrap_or(entry.role),
-            constant: entry.is_constant(),
+            is_constant: entry.is_constant(),
             priority: self.priority,
         })
     }

@@ -56,7 +56,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
         let is_timed = book
             .entries
             .iter()
-            .any(|entry| entry.enabled && entry.timed_lines() > 0);
+            .any(|entry| entry.is_enabled && entry.timed_lines() > 0);
         let replayed_line_count = if is_timed { REPLAYED_LINES_MAX } else { 0 };
         let depth = book
             .entries
@@ -129,7 +129,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
                 age: self.age(entry),
             }));
 
-            newly_active.retain(|entry| self.book.recursive && entry.activates_others);
+            newly_active.retain(|entry| self.book.is_recursive && entry.activates_others);
             if newly_active.is_empty() {
                 break;
             }
@@ -183,10 +183,10 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
     /// False if the entry can't be active in this prompt, whatever is said.
     fn is_eligible(&self, entry: &LoreEntry) -> bool {
         let decorators = &entry.decorators;
-        if !entry.enabled || entry.content.trim().is_empty() {
+        if !entry.is_enabled || entry.content.trim().is_empty() {
             return false;
         }
-        if decorators.activate {
+        if decorators.forces_activation {
             return true;
         }
 
@@ -216,7 +216,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
 
     /// True if the entry's conditions on keys are met in this round.
     fn is_triggered(&self, entry: &LoreEntry, is_recursion: bool) -> bool {
-        if entry.decorators.activate || self.is_sticking(entry) {
+        if entry.decorators.forces_activation || self.is_sticking(entry) {
             return true;
         }
 
@@ -227,7 +227,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
         if !is_due || !has_additional_key() || entry.excluded.iter().any(is_found) {
             return false;
         }
-        entry.constant || (entry.keys.iter().any(is_found) && has_secondary(entry, is_found))
+        entry.is_constant || (entry.keys.iter().any(is_found) && has_secondary(entry, is_found))
     }
 
     /// `None` if the key is in none of the texts that this entry searches.
@@ -355,7 +355,7 @@ fn replay_start(all: u32, known: u32) -> u32 {
 
 /// True if the entry's condition on its secondary keys holds. An unusable key counts as not found.
 fn has_secondary(entry: &LoreEntry, is_found: impl Fn(&KeyId) -> bool) -> bool {
-    if !entry.selective || (entry.secondary.is_empty() && !entry.lacks_secondary) {
+    if !entry.is_selective || (entry.secondary.is_empty() && !entry.lacks_secondary) {
         return true;
     }
 

@@ -25,7 +25,7 @@ pub(super) struct UnusedSettings {
 impl UnusedSettings {
     /// Records what has no effect in an entry. Disabled and empty entries are ignored.
     pub(super) fn look_at(&mut self, entry: &LoreEntry, settings: &EntrySettings<'_>) {
-        if !entry.enabled || entry.content.trim().is_empty() {
+        if !entry.is_enabled || entry.content.trim().is_empty() {
             return;
         }
         if !entry.can_be_activated() {
@@ -81,7 +81,7 @@ impl UnusedSettings {
             .filter(|entry| entry.waits_for_recursion)
             .map(LoreEntry::title)
             .collect();
-        if !book.recursive && !waiting.is_empty() {
+        if !book.is_recursive && !waiting.is_empty() {
             warnings.push(format!(
                 "{} only activated by other entries, but this book has no recursive_scanning",
                 named_entries(&waiting)

@@ -74,7 +74,7 @@ fn unknown_modifiers(node: &RuleNode) -> impl Iterator<Item = String> {
 
 fn unknown_symbol(grammar: &Grammar, id: SymbolId, pushed: &HashSet<SymbolId>) -> Option<String> {
     let symbol = grammar.symbol(id);
-    if symbol.defined || symbol.given.is_some() || pushed.contains(&id) {
+    if symbol.is_defined || symbol.given.is_some() || pushed.contains(&id) {
         return None;
     }
     let known = grammar

@@ -114,7 +114,7 @@ pub struct Grammar {
 struct Symbol {
     rules: Vec<Rule>,
     /// The grammar lists this symbol, with or without rules.
-    defined: bool,
+    is_defined: bool,
     /// Set if the symbol has the name of one that the prompt provides.
     given: Option<PromptSymbol>,
 }
@@ -253,7 +253,7 @@ impl Grammar {
         for (id, rules) in rules {
             let symbol = &mut grammar.symbols[id.0 as usize];
             symbol.rules = rules;
-            symbol.defined = true;
+            symbol.is_defined = true;
         }
         if published::is_plain_tracery(&grammar) {
             grammar.keep_to_tracery();
@@ -364,7 +364,7 @@ impl Grammar {
         (0..)
             .map(SymbolId)
             .zip(&self.symbols)
-            .filter(|(_, symbol)| symbol.defined)
+            .filter(|(_, symbol)| symbol.is_defined)
     }
 
     fn cue(&self, name: &str) -> Option<CueId> {

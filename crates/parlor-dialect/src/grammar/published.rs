@@ -27,7 +27,7 @@ pub(super) fn is_plain_tracery(grammar: &Grammar) -> bool {
     let pushed = pushed_symbols(grammar);
     let needs_prompt = used.iter().any(|id| {
         let symbol = grammar.symbol(*id);
-        symbol.given.is_some() && !symbol.defined && !pushed.contains(id)
+        symbol.given.is_some() && !symbol.is_defined && !pushed.contains(id)
     });
     has_origin && occasions.iter().all(|id| used.contains(id)) && !needs_prompt
 }

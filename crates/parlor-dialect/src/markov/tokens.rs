@@ -12,7 +12,7 @@ pub(super) const TOKEN_BYTES_MAX: usize = 64;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct MarkovToken<'a> {
     /// Whether whitespace precedes it.
-    pub(super) spaced: bool,
+    pub(super) follows_space: bool,
     /// The characters, never white space.
     pub(super) text: &'a str,
 }
@@ -38,7 +38,10 @@ pub(super) fn tokens(sentence: &str) -> Vec<MarkovToken<'_>> {
             Some(last) if !spaced && is_repeated(last.text, text) => {
                 last.text = &sentence[at - last.text.len()..at + text.len()];
             }
-            _ => tokens.push(MarkovToken { spaced, text }),
+            _ => tokens.push(MarkovToken {
+                follows_space: spaced,
+                text,
+            }),
         }
         spaced = false;
     }
@@ -120,7 +123,13 @@ mod tests {
     fn split(sentence: &str) -> Vec<String> {
         tokens(sentence)
             .iter()
-            .map(|token| format!("{}{}", if token.spaced { " " } else { "" }, token.text))
+            .map(|token| {
+                format!(
+                    "{}{}",
+                    if token.follows_space { " " } else { "" },
+                    token.text
+                )
+            })
             .collect()
     }
 

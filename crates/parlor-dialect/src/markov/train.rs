@@ -25,7 +25,7 @@ pub struct TrainingStats {
     /// Sentences skipped because they contain an overlong token or the vocabulary is full.
     pub passed_over: u64,
     /// True if the rarest n-grams were dropped to keep the model small.
-    pub thinned: bool,
+    pub is_thinned: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -69,7 +69,7 @@ impl Trainer {
                 let ids: Option<Vec<u32>> = part
                     .iter()
                     .enumerate()
-                    .map(|(n, token)| self.words.id(token.spaced && n > 0, token.text))
+                    .map(|(n, token)| self.words.id(token.follows_space && n > 0, token.text))
                     .collect();
                 let Some(ids) = ids else {
                     self.stats.passed_over += 1;
@@ -138,7 +138,7 @@ impl Trainer {
             (self.backward, order.backward()),
         ] {
             let (grams, thinned) = grams.finish(&new_ids);
-            self.stats.thinned |= thinned;
+            self.stats.is_thinned |= thinned;
             file::write_trie(&mut bytes, &grams, order);
         }
         Ok((bytes, self.stats))
@@ -157,12 +157,12 @@ struct TokenTable {
 
 impl TokenTable {
     /// Counts an occurrence of a token, and returns its id. `None` for a token that can't be learned.
-    fn id(&mut self, spaced: bool, text: &str) -> Option<u32> {
+    fn id(&mut self, follows_space: bool, text: &str) -> Option<u32> {
         if text.len() > TOKEN_BYTES_MAX {
             return None;
         }
         self.key.clear();
-        if spaced {
+        if follows_space {
             self.key.push(' ');
         }
         self.key.push_str(text);
@@ -208,7 +208,7 @@ struct Grams {
     chunk: Vec<NGram>,
     keys: Vec<NGram>,
     counts: Vec<u32>,
-    thinned: bool,
+    is_thinned: bool,
 }
 
 impl Grams {
@@ -260,7 +260,7 @@ impl Grams {
         let target = GRAMS_MAX / 4 * 3;
         let mut rare_count = 1;
         while self.keys.len() > GRAMS_MAX {
-            self.thinned = true;
+            self.is_thinned = true;
             let excess = (self.keys.len() - target) as u64;
             let candidates = self
                 .counts
@@ -293,6 +293,6 @@ impl Grams {
             .map(|(key, count)| (key.renumbered(new_ids), count))
             .collect();
         grams.sort_unstable();
-        (grams, self.thinned)
+        (grams, self.is_thinned)
     }
 }

@@ -22,7 +22,7 @@ pub(super) struct ConversationScript<'a> {
     pub(super) order: &'a [usize],
     /// The owner is missed.
     pub(super) is_owner_missed: bool,
-    pub(super) conflict: bool,
+    pub(super) has_conflict: bool,
     pub(super) friendship: Option<&'a Friendship>,
     /// The bond between two participants.
     pub(super) affinity: &'a dyn Fn(usize, usize) -> f64,
@@ -63,7 +63,7 @@ impl ConversationScript<'_> {
         let to = previous.speaker;
         // Without a next speaker, this is the last line.
         let Some(next_speaker) = next_speaker else {
-            let tone = if self.conflict {
+            let tone = if self.has_conflict {
                 Mood::Unhappy
             } else {
                 Mood::Happy

@@ -74,7 +74,7 @@ pub struct PlannedConversation {
     /// The participants, starting with the one who opens.
     pub participants: Vec<Participant>,
     pub cues: Vec<Cue>,
-    pub conflict: bool,
+    pub has_conflict: bool,
     /// Coins that the owner finds.
     pub coins: u32,
 }
@@ -283,7 +283,7 @@ impl Generator {
             speakers: &speakers,
             order: &order,
             is_owner_missed: subject.about == About::Absence,
-            conflict,
+            has_conflict: conflict,
             friendship: self.rules.friendship.as_ref(),
             affinity: &affinity,
             has_discussed_topic: &has_discussed_topic,
@@ -302,7 +302,7 @@ impl Generator {
             about: subject.about,
             participants: participants.collect(),
             cues,
-            conflict,
+            has_conflict: conflict,
             coins: subject.coins,
         };
         Ok((conversation, feelings))

@@ -95,7 +95,7 @@ impl Engine {
             participants: vec![author.name.clone()],
             topic: None,
             exchanges: 0,
-            carried: 0,
+            inherited_exchanges: 0,
             created_at: now,
             ended_at: None,
         };

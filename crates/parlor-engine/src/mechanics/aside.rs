@@ -65,12 +65,13 @@ impl Mechanic for Aside {
         }
 
         // The exceptions are a conversation's last line, and the lines of a side thread.
-        let is_exempt = line.closes || message.parent_id.is_some();
+        let is_exempt = line.closes_conversation || message.parent_id.is_some();
         let overhears = self.all
             || (!is_exempt
-                && line
-                    .dice
-                    .chance(&format!("{}/{}", Self::NAME, line.part), self.probability));
+                && line.dice.chance(
+                    &format!("{}/{}", Self::NAME, line.id_label),
+                    self.probability,
+                ));
         if !overhears {
             return;
         }
@@ -82,7 +83,7 @@ impl Mechanic for Aside {
             envelope: Arc::new(envelope),
             // The remark is due halfway through the pause before the next line.
             due_at: message.created_at + line.pace / 2,
-            parked: false,
+            is_parked: false,
         });
     }
 
@@ -103,7 +104,7 @@ impl Mechanic for Aside {
         let to = scene.conversation.participants.clone();
         let mut line = PlannedLine::new(scene, "aside", to, WordSource::Prompt(Box::new(prompt)));
         line.kind = MessageKind::Aside;
-        line.late = self.all;
+        line.may_follow_end = self.all;
         plan.lines.push(line);
     }
 }

@@ -118,7 +118,7 @@ fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Di
         topic: parent.topic.clone(),
         // The count continues from the parent's, so the limit on exchanges also ends gossip about gossip.
         exchanges: parent.exchanges,
-        carried: parent.exchanges,
+        inherited_exchanges: parent.exchanges,
         // This is a placeholder: the time is set when the line is settled.
         created_at: parent.created_at,
         ended_at: None,
@@ -137,14 +137,14 @@ fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Di
     };
 
     PlannedLine {
-        part: "gossip",
+        id_label: "gossip",
         conversation: Arc::new(conversation),
-        opens: true,
+        opens_conversation: true,
         from: scene.character.clone(),
         to: vec![to.into()],
         kind: MessageKind::Line,
         heard_from: provenance(&scene.character.name, heard),
-        late: false,
+        may_follow_end: false,
         words: WordSource::Prompt(Box::new(prompt)),
     }
 }

@@ -31,7 +31,7 @@ pub struct Rewording<'a> {
     /// True if no model was asked.
     pub is_scripted: bool,
     /// True if a dialect other than the character's own spoke.
-    pub fallback: bool,
+    pub is_fallback: bool,
 }
 
 impl RoomRules {
@@ -173,7 +173,11 @@ impl RoomRules {
         line: &TalkLine,
         rewording: Rewording<'_>,
     ) -> Option<TalkLine> {
-        let Rewording { text, fallback, .. } = rewording;
+        let Rewording {
+            text,
+            is_fallback: fallback,
+            ..
+        } = rewording;
         let index = room
             .state
             .turns

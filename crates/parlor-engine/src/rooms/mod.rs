@@ -68,7 +68,7 @@ pub struct PersonLine {
     /// The addressees they chose. If empty, they are inferred from the words.
     pub to: Vec<SeatNumber>,
     /// Only the addressees hear it.
-    pub whisper: bool,
+    pub is_whisper: bool,
     /// The mark of the stretch of care that the person is in.
     pub care: Option<LineCare>,
     /// The process that generates the answers.
@@ -122,7 +122,9 @@ impl RoomRules {
             .present()
             .map(|member| member.seat)
             .filter(|seat| {
-                !person_line.whisper || *seat == person_line.seat || person_line.to.contains(seat)
+                !person_line.is_whisper
+                    || *seat == person_line.seat
+                    || person_line.to.contains(seat)
             })
             .collect();
         // If the person has chosen no addressee, the line's words decide.
@@ -143,7 +145,7 @@ impl RoomRules {
             text: printable(person_line.text),
             to,
             audience,
-            whisper: person_line.whisper,
+            whisper: person_line.is_whisper,
             fallback: false,
             passes_on: None,
             account: room

@@ -124,7 +124,7 @@ pub struct CandidatePost {
     pub replies: u32,
     pub reposts: u32,
     /// Whether the reader follows its author.
-    pub followed: bool,
+    pub is_author_followed: bool,
 }
 
 /// What a reader does with a post.
@@ -156,7 +156,7 @@ impl Feed {
         weights.recency * recency
             + weights.interest * post.interest.clamp(-1.0, 1.0)
             + weights.popularity * libm::log10(1.0 + reactions)
-            + weights.closeness * f64::from(post.followed)
+            + weights.closeness * f64::from(post.is_author_followed)
     }
 
     /// The order in which a reader sees these posts, as indexes into `posts`: newest first by time, or highest
@@ -255,7 +255,7 @@ mod tests {
             likes: 90,
             replies: 4,
             reposts: 5,
-            followed: true,
+            is_author_followed: true,
         };
         let expected = 2.0 * 0.25 + 3.0 * 0.5 + 5.0 * 2.0 + 7.0;
         assert!((feed.score(&post) - expected).abs() < 1e-9);

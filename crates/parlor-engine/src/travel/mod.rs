@@ -126,7 +126,7 @@ impl Stop<'_> {
         let arriving = self
             .people()
             .into_iter()
-            .filter(|(occupant, _)| occupant.arriving);
+            .filter(|(occupant, _)| occupant.is_arriving);
         let space = self.space_at(&to).unwrap_or(usize::MAX);
         let travellers: Vec<_> = arriving.map(|(_, who)| who.clone()).take(space).collect();
         if travellers.is_empty() {
@@ -295,6 +295,6 @@ pub fn arrival_row(sent_move: &Move, pace: Duration) -> OutboxRow {
         inbox: sent_move.inbox.clone(),
         envelope: Arc::new(Envelope::arrival(sent_move)),
         due_at: sent_move.sent_at + pace,
-        parked: false,
+        is_parked: false,
     }
 }

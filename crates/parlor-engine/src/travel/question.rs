@@ -213,7 +213,7 @@ fn describe(
         .world
         .home_of(character)
         .map_or("nowhere", |home| home.name.as_str());
-    let news = if occupant.arriving {
+    let news = if occupant.is_arriving {
         ", just arrived"
     } else {
         ""

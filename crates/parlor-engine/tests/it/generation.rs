@@ -142,10 +142,10 @@ fn similar_companions_agree_and_opposite_ones_quarrel() {
         let smaller = adas.min(conversation.participants.len() - adas);
         // Less than three in ten is no conflict yet.
         assert_eq!(
-            conversation.conflict,
+            conversation.has_conflict,
             smaller * 10 >= conversation.participants.len() * 3
         );
-        if conversation.conflict {
+        if conversation.has_conflict {
             conflicts += 1;
             assert!(
                 conversation
@@ -185,7 +185,7 @@ fn conflicts_add_strikes_until_companions_run_away() {
     for event in 0..500 {
         let turn = setting.turn(&household, event);
         let conversation = turn.conversation.unwrap();
-        if conversation.conflict {
+        if conversation.has_conflict {
             let mut took_part: Vec<_> = conversation
                 .participants
                 .iter()
@@ -430,7 +430,7 @@ fn a_team_has_fewer_conflicts() {
         let conversations =
             (0..1_000).map(|event| setting.turn(household, event).conversation.unwrap());
         conversations
-            .filter(|conversation| conversation.conflict)
+            .filter(|conversation| conversation.has_conflict)
             .count()
     };
     let setting = Setting::new("[mechanics.synergy]\npull = 1.0");

@@ -26,7 +26,7 @@ proptest! {
             prop_assert_eq!(conversation.exchanges, max);
             prop_assert_eq!(conversation.ended_at.is_some(), true);
             let orders: Vec<_> = stage.lines_of(conversation.id, MessageKind::Line).iter().map(|m| m.order).collect();
-            prop_assert_eq!(orders, (1..=max - conversation.carried).collect::<Vec<_>>());
+            prop_assert_eq!(orders, (1..=max - conversation.inherited_exchanges).collect::<Vec<_>>());
         }
         let lines = stage.messages.iter().filter(|m| m.message.kind == MessageKind::Line).count();
         prop_assert!(lines < 1 << max, "{} lines of at most 2^{} - 1", lines, max);

@@ -113,7 +113,7 @@ impl Table {
             seat: self.seat(who),
             text: text.to_owned(),
             to: whisper.iter().map(|name| self.seat(name)).collect(),
-            whisper: !whisper.is_empty(),
+            is_whisper: !whisper.is_empty(),
             host: Uuid::nil(),
             care: None,
         };

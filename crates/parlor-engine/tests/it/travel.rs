@@ -99,7 +99,7 @@ impl Map {
                     slug: who.clone(),
                     tired: *tired,
                     since: now(),
-                    arriving,
+                    is_arriving: arriving,
                 })
             };
         let crowd = |place: &Arc<Place>| {
@@ -115,7 +115,7 @@ impl Map {
             group_has_moved_on: self.moves.contains_key(&Move::onward_id(arrival.id)),
             occupants: self.whereabouts.iter().filter_map(here).collect(),
             crowd_sizes: self.world.places.iter().map(crowd).collect(),
-            paused: false,
+            is_paused: false,
             pace: None,
         }
     }

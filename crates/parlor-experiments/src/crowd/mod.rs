@@ -64,7 +64,7 @@ struct PostTracker {
     seen: Vec<u64>,
     /// How often each account has seen it, if more than one exposure is possible.
     exposures: HashMap<u32, u32>,
-    hidden: bool,
+    is_hidden: bool,
     /// The probability that a repost of it goes through.
     repost_pass_chance: f64,
 }
@@ -295,7 +295,7 @@ impl<'a> Crowd<'a> {
 
     /// Hides a tracked post from everyone.
     pub(super) fn hide(&mut self, index: usize) {
-        self.trackers[index].hidden = true;
+        self.trackers[index].is_hidden = true;
     }
 
     /// From now on, a repost of one post, or of any post, goes through only with this probability.

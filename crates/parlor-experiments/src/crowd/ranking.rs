@@ -135,11 +135,11 @@ mod tests {
             let mut by_interest = RankTournament::new();
             let mut by_time = RankTournament::new();
             let candidates: Vec<_> = posts.into_iter().map(|(age, interest, likes, followed)| {
-                CandidatePost { age_seconds: age.into(), interest, likes, followed, ..CandidatePost::default() }
+                CandidatePost { age_seconds: age.into(), interest, likes, is_author_followed: followed, ..CandidatePost::default() }
             }).collect();
             by_time.enter(candidates.iter().map(|post| -post.age_seconds));
             by_interest.enter(candidates.iter().map(|post| {
-                scorer.score(post.age_seconds * 1_000.0, post.interest, super::popularity(post.likes), post.followed)
+                scorer.score(post.age_seconds * 1_000.0, post.interest, super::popularity(post.likes), post.is_author_followed)
             }));
             prop_assert_eq!(by_interest.collect::<Vec<_>>(), feed.timeline(&candidates, By::Interest));
             prop_assert_eq!(by_time.collect::<Vec<_>>(), feed.timeline(&candidates, By::Time));

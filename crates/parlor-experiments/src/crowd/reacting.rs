@@ -66,7 +66,7 @@ impl Crowd<'_> {
 
         // The repost is decided with the dice of the reader's first sight of the post.
         let times_seen = 1;
-        let is_hidden = tracked.is_some_and(|index| self.trackers[index].hidden);
+        let is_hidden = tracked.is_some_and(|index| self.trackers[index].is_hidden);
         let has_shared = tracked.is_some_and(|index| self.has_shared(reader, index));
         let is_blocked = reaction == Reaction::Repost
             && (has_shared || !self.repost_passes(&post, self.dice(reader, &post, times_seen)));

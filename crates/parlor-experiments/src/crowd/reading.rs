@@ -140,7 +140,7 @@ impl Crowd<'_> {
 
     fn may_show_tracked(&self, reader: u32, index: usize, source: OfferSource) -> bool {
         let tracker = &self.trackers[index];
-        if tracker.hidden {
+        if tracker.is_hidden {
             return false;
         }
         !tracker.has_seen(reader)

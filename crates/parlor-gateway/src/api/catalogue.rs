@@ -102,7 +102,7 @@ pub(crate) async fn import(
         .await
         .map_err(import_problem)?;
 
-    let status = if imported.replaced {
+    let status = if imported.has_replaced {
         StatusCode::OK
     } else {
         StatusCode::CREATED
@@ -117,7 +117,7 @@ pub(crate) async fn import(
         world: world.name.to_string(),
         slug: imported.address.to_string(),
         name: imported.name,
-        replaced: imported.replaced,
+        replaced: imported.has_replaced,
         warnings,
     };
     Ok((status, Json(body)).into_response())

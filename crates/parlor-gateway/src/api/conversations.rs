@@ -85,7 +85,7 @@ pub(crate) async fn start(
         to: body.to,
         topic: body.topic,
         message: body.message,
-        scripted: false,
+        is_scripted: false,
         payer: viewer.account(),
         key,
     };

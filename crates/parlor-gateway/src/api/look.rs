@@ -131,7 +131,7 @@ async fn start_or_replay(
     if may_begin && is_due && would_end {
         let request = StartRequest {
             key: key_after(app, world, last).await?,
-            scripted: world.trigger.when_watched == WhenWatched::Scripted
+            is_scripted: world.trigger.when_watched == WhenWatched::Scripted
                 && own_life_mode(app, world) != Some(OwnLifeMode::Model),
             ..StartRequest::default()
         };

@@ -20,7 +20,7 @@ pub(crate) struct EventReader {
     /// True if the broadcast batches should continue from the cursor; otherwise the store is read next.
     caught_up: bool,
     /// True once the stream's opening comment has been sent.
-    greeted: bool,
+    has_greeted: bool,
     retry: Retry,
     _slot: ReaderSlot,
 }
@@ -42,7 +42,7 @@ impl LiveView {
             cursor: after.filter(|after| *after <= latest).unwrap_or(latest),
             batches,
             caught_up: false,
-            greeted: false,
+            has_greeted: false,
             retry: Retry::default(),
             _slot: slot,
         })
@@ -60,8 +60,8 @@ impl EventReader {
     }
 
     async fn next(&mut self) -> Bytes {
-        if !self.greeted {
-            self.greeted = true;
+        if !self.has_greeted {
+            self.has_greeted = true;
             // An id alone is not an event, but lets a reader resume if it is cut off before the first one.
             return Bytes::from(format!(": hello\nid: {}\nretry: 1000\n\n", self.cursor));
         }

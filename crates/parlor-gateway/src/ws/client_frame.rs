@@ -35,7 +35,7 @@ impl ClientFrame {
                 id: id.unwrap_or_else(|| MessageId(new_id())),
                 text: content,
                 to: Vec::new(),
-                whisper: false,
+                is_whisper: false,
                 is_owed: false,
                 actions,
             }),

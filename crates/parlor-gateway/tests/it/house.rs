@@ -143,7 +143,7 @@ pub(crate) fn conversation(id: ConversationId) -> Conversation {
         participants: vec!["Ross".into(), "Rachel".into()],
         topic: Some("the exhibit".to_owned()),
         exchanges: 0,
-        carried: 0,
+        inherited_exchanges: 0,
         created_at: noon(),
         ended_at: None,
     }
@@ -225,8 +225,8 @@ impl Bus for House {
     fn capabilities(&self) -> BusCapabilities {
         BusCapabilities {
             name: "vectors",
-            durable: false,
-            shared: false,
+            is_durable: false,
+            is_shared: false,
             has_transient_inboxes: false,
         }
     }
@@ -390,7 +390,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         metrics: Arc::default(),
         limits: RequestLimits::default(),
         quota: house.clone(),
-        web: true,
+        serves_page: true,
         address: parlor_gateway::ServerAddress::default(),
         v1_fallback: true,
         ops: Ops::Loopback,

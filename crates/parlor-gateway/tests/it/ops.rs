@@ -442,7 +442,7 @@ fn unsent(id: EventId) -> OutboxRow {
         inbox: "q-Rachel".to_owned(),
         envelope: Arc::new(envelope),
         due_at: noon(),
-        parked: true,
+        is_parked: true,
     }
 }
 

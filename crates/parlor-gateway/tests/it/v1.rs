@@ -77,7 +77,7 @@ impl CharacterCompletion for House {
             "change" => {
                 show("Half ").await;
                 return Ok(Said {
-                    fallback: true,
+                    is_fallback: true,
                     ..said("Whole.")
                 });
             }

@@ -113,7 +113,7 @@ async fn a_missing_asset_is_not_found() {
 #[tokio::test]
 async fn the_api_works_with_the_page_disabled() {
     let (_, mut options) = house();
-    options.web = false;
+    options.serves_page = false;
     let app = called_from(Gateway::new(options).router(), [127, 0, 0, 1]);
     assert_eq!(browse(&app, "/").await.status, 404);
     assert_eq!(browse(&app, "/api/worlds").await.status, 200);

@@ -52,7 +52,7 @@ pub(super) struct Scanner<R> {
     message_arrays: u32,
     object: Vec<u8>,
     /// True once the first object or array has begun.
-    started: bool,
+    has_started: bool,
 }
 
 impl<R: Read> Scanner<R> {
@@ -65,7 +65,7 @@ impl<R: Read> Scanner<R> {
             is_value: false,
             message_arrays: 0,
             object: Vec::new(),
-            started: false,
+            has_started: false,
         }
     }
 
@@ -91,7 +91,7 @@ impl<R: Read> Scanner<R> {
             match byte {
                 b' ' | b'\t' | b'\r' | b'\n' => {}
                 b'{' if self.is_at_message() => {
-                    self.started = true;
+                    self.has_started = true;
                     let line = self.input.line;
                     let is_whole = self.capture()?;
                     return Ok(Some(Object {
@@ -111,7 +111,7 @@ impl<R: Read> Scanner<R> {
                 b':' => self.is_value = true,
                 b',' => self.is_value = false,
                 // Numbers, `true`, `false` and `null` are skipped without being checked.
-                b'-' | b'+' | b'.' | b'0'..=b'9' | b'a'..=b'z' | b'E' if self.started => {}
+                b'-' | b'+' | b'.' | b'0'..=b'9' | b'a'..=b'z' | b'E' if self.has_started => {}
                 _ => {
                     return Err(
                         self.fault(format!("'{}' is not valid here in JSON", printable(byte)))
@@ -120,7 +120,7 @@ impl<R: Read> Scanner<R> {
             }
         }
 
-        if self.started && self.open_containers.is_empty() {
+        if self.has_started && self.open_containers.is_empty() {
             return Ok(None);
         }
         Err(self.fault(TRUNCATED))
@@ -139,7 +139,7 @@ impl<R: Read> Scanner<R> {
     }
 
     fn open_container(&mut self, container: OpenContainer) -> Result<(), ImportError> {
-        if self.started
+        if self.has_started
             && self.open_containers.is_empty()
             && self.location == MessageLocation::Messages
         {
@@ -148,7 +148,7 @@ impl<R: Read> Scanner<R> {
         if self.open_containers.len() >= DEPTH_MAX {
             return Err(self.fault(format!("nested more than {DEPTH_MAX} deep")));
         }
-        self.started = true;
+        self.has_started = true;
         self.is_value = false;
         self.open_containers.push(container);
         Ok(())

@@ -34,7 +34,7 @@ pub(super) struct Sms<R: Read> {
     open_mms: Option<Mms>,
     depth: u32,
     /// Whether the root element has been seen.
-    started: bool,
+    has_seen_root: bool,
     has_ended: bool,
 }
 
@@ -141,7 +141,7 @@ impl<R: Read> Sms<R> {
             threads: HashMap::new(),
             open_mms: None,
             depth: 0,
-            started: false,
+            has_seen_root: false,
             has_ended: false,
         }
     }
@@ -280,7 +280,7 @@ impl<R: Read> Sms<R> {
 
         let message = match event {
             Event::Start(element) => {
-                self.started = true;
+                self.has_seen_root = true;
                 self.depth += 1;
                 if self.depth > DEPTH_MAX {
                     return Err(self.fault(format!("nested more than {DEPTH_MAX} deep")));
@@ -300,7 +300,7 @@ impl<R: Read> Sms<R> {
                     None
                 }
             }
-            Event::Eof if self.started && self.depth == 0 => {
+            Event::Eof if self.has_seen_root && self.depth == 0 => {
                 self.has_ended = true;
                 None
             }

@@ -73,7 +73,7 @@ impl<'a> ChatLayout<'a> {
         let (lore, report) = fitting_lore(prompt, limits);
         let (standing, moving_lore): (Vec<_>, Vec<_>) = lore
             .into_iter()
-            .partition(|lore| lore.constant && !matches!(lore.place, LorePlace::Depth(_)));
+            .partition(|lore| lore.is_constant && !matches!(lore.place, LorePlace::Depth(_)));
 
         let chat = prompt.chat.as_deref();
         // Two are present, but a third speaker has taken part earlier.

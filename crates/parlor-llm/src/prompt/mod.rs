@@ -545,7 +545,7 @@ fn fitting_lore(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSiz
     let budget = LoreBudget::within(limits.context_tokens_max as usize, persona);
     let requests = prompt.lore.iter().map(|lore| TokenRequest {
         tokens: estimate(&lore.text),
-        constant: lore.constant,
+        is_constant: lore.is_constant,
         priority: lore.priority,
     });
     let shares = share(&requests.collect::<Vec<_>>(), budget);

@@ -59,7 +59,7 @@ pub(crate) struct ReasoningLessons {
     /// It has reasoned at length although it was told not to reason. Such a model takes only a level.
     ignores_off: bool,
     /// It has used its reasoning budget to go on talking, and has never reasoned.
-    rambles: bool,
+    talks_instead_of_reasoning: bool,
     /// The settings that a successful request has used.
     pub(super) proven: BTreeSet<RequestSetting>,
 }
@@ -72,7 +72,7 @@ impl ReasoningLessons {
             has_reasoned: false,
             reasons_at_length: false,
             ignores_off: false,
-            rambles: false,
+            talks_instead_of_reasoning: false,
             proven: BTreeSet::new(),
         }
     }
@@ -149,7 +149,7 @@ impl ReasoningLessons {
         }
 
         if !self.has_reasoned && sizes.spoken > sizes.limit.saturating_add(RAMBLING_TOKENS) {
-            self.rambles = true;
+            self.talks_instead_of_reasoning = true;
             self.budget = ReasoningBudget::default();
         }
     }
@@ -157,7 +157,7 @@ impl ReasoningLessons {
     /// True if a reply that was cut off has run out of tokens, rather than reached its own limit. JSON is useless unless
     /// it is complete, so it needs no sign of reasoning.
     pub(crate) fn has_run_out(&self, sizes: ReplySizes, is_json: bool) -> bool {
-        sizes.is_crowded() || (is_json && !self.rambles)
+        sizes.is_crowded() || (is_json && !self.talks_instead_of_reasoning)
     }
 
     /// Records that the model ran out of tokens. Returns the reasoning budget for a second try, if there can be more

@@ -87,7 +87,7 @@ async fn two_invalid_decisions_fail_with_an_error_that_does_not_quote_them() {
         .unwrap_err();
 
     assert_eq!(provider.count(), 2);
-    assert!(!undecided.retryable);
+    assert!(!undecided.is_retryable);
     assert!(undecided.reason.contains("answer twice"), "{undecided}");
     assert!(!undecided.reason.contains("Gandalf"), "{undecided}");
 }
@@ -101,5 +101,5 @@ async fn an_unavailable_model_gives_a_retryable_error() {
 
     let undecided = mind.decide(&question()).await.unwrap_err();
 
-    assert!(undecided.retryable, "{undecided}");
+    assert!(undecided.is_retryable, "{undecided}");
 }

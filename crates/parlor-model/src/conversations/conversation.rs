@@ -43,12 +43,12 @@ pub struct Conversation {
     pub participants: Vec<Name>,
     pub topic: Option<String>,
     /// Exchanges so far. Each message is an exchange; a side thread continues from its parent's count, so this is
-    /// [`Self::carried`] plus the lines said here.
+    /// [`Self::inherited_exchanges`] plus the lines said here.
     pub exchanges: u32,
     /// The count that it began with: 0, or the parent's at the moment it branched off. Kept by the
     /// store, not shown.
     #[serde(skip)]
-    pub carried: u32,
+    pub inherited_exchanges: u32,
     pub created_at: DateTime<Utc>,
     pub ended_at: Option<DateTime<Utc>>,
 }
@@ -56,7 +56,7 @@ pub struct Conversation {
 impl Conversation {
     /// Lines said here (asides don't count): the order of the latest line.
     pub fn line_count(&self) -> u32 {
-        self.exchanges.saturating_sub(self.carried)
+        self.exchanges.saturating_sub(self.inherited_exchanges)
     }
 
     pub fn is_active(&self) -> bool {

@@ -201,7 +201,7 @@ pub struct Occupant {
     /// When they arrived or, if they are just arriving, when they left.
     pub since: DateTime<Utc>,
     /// True if they arrive with the move that was queried.
-    pub arriving: bool,
+    pub is_arriving: bool,
 }
 
 /// The state of a place, as loaded for one arrival.
@@ -218,7 +218,7 @@ pub struct PlaceRecord {
     pub occupants: Vec<Occupant>,
     /// How many are at, or on their way to, each of the queried places, in order.
     pub crowd_sizes: Vec<u32>,
-    pub paused: bool,
+    pub is_paused: bool,
     /// The pace, if overridden; `None`: the world's own.
     pub pace: Option<Pace>,
 }

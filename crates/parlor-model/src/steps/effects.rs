@@ -64,7 +64,7 @@ pub struct OutboxRow {
     pub due_at: DateTime<Utc>,
     /// If false, the committing process holds the row and sends it. If true, the row waits in the table until a relay
     /// finds that it is due.
-    pub parked: bool,
+    pub is_parked: bool,
 }
 
 /// What one step writes, all or nothing.

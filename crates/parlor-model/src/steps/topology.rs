@@ -42,5 +42,5 @@ pub struct Topology {
     /// True if the inboxes belong to conversations and are deleted with them. Where it can, the bus removes
     /// abandoned ones by itself.
     #[serde(rename = "passing")]
-    pub passing: bool,
+    pub is_transient: bool,
 }

@@ -207,7 +207,7 @@ pub(crate) fn join(visitor: Visitor, choice: SessionChoice) -> JoinRequest {
         world: Slug::new("companions").unwrap(),
         character: Slug::new("tony-stark").unwrap(),
         choice,
-        pieces: false,
+        wants_pieces: false,
     }
 }
 

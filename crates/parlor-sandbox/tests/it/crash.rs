@@ -39,7 +39,7 @@ async fn node(
         bus: bus.clone(),
         clock: clock.clone(),
         acts_for,
-        sweeps: true,
+        sweeps_outbox: true,
     });
     (node.await.unwrap(), bus)
 }

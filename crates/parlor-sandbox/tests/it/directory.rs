@@ -41,7 +41,7 @@ async fn pausing_a_world_ends_no_conversation_of_bots() {
         participants: vec!["abc123".into(), "def456".into()],
         topic: None,
         exchanges: 0,
-        carried: 0,
+        inherited_exchanges: 0,
         created_at: clock.now(),
         ended_at: None,
     };

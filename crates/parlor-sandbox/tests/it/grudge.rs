@@ -88,7 +88,7 @@ impl House {
     async fn talk(&self, from: &str, to: &str, message: &str) -> Vec<Prompt> {
         let world = self.runner.worlds().all()[0].clone();
         let opening = OpeningRequest {
-            scripted: false,
+            is_scripted: false,
             from: world.find_character(from).cloned(),
             to: world.find_character(to).cloned(),
             topic: Some("nothing".to_owned()),

@@ -66,7 +66,7 @@ impl House {
             bus,
             clock: self.clock.clone(),
             acts_for: whole_cast(&self.world),
-            sweeps: true,
+            sweeps_outbox: true,
         };
         Node::start_with(options, self.runtime()).await.unwrap()
     }

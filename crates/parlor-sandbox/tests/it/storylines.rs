@@ -331,7 +331,7 @@ fn continued(world: &Arc<World>, arrival: &Move, down: &[Slug]) -> Option<Move> 
         slug: who.slug.clone(),
         tired: 1,
         since: arrival.sent_at,
-        arriving: true,
+        is_arriving: true,
     });
     let record = PlaceRecord {
         occupants: here.collect(),
@@ -401,7 +401,7 @@ impl DecisionModel for Undecided {
         self.0.lock().unwrap().push(question.text.clone());
         Err(DecisionError {
             reason: "no idea".to_owned(),
-            retryable: false,
+            is_retryable: false,
         })
     }
 }

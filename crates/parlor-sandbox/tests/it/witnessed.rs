@@ -53,7 +53,7 @@ async fn tell(
         participants,
         topic: None,
         exchanges: 1,
-        carried: 0,
+        inherited_exchanges: 0,
         created_at: NOW,
         ended_at: None,
     };

@@ -85,7 +85,7 @@ impl ParlorBuilder {
         // Assemble the server and start its roles. If that fails halfway, the guard stops what has been started.
         let kind = ProcessKind {
             worlds: &self.worlds,
-            sweeps: true,
+            sweeps_outbox: true,
             own_dialects: self.dialects,
             ..ProcessKind::default()
         };

@@ -61,8 +61,8 @@ impl WorldAdmission {
         let may_admit_guests = !(self.is_old_store && is_bundled);
         let guests = settings
             .guests
-            .unwrap_or(world.visiting.guests && may_admit_guests);
-        world.visiting.guests = settings.sign_up == SignUp::Open && guests;
+            .unwrap_or(world.visiting.admits_guests && may_admit_guests);
+        world.visiting.admits_guests = settings.sign_up == SignUp::Open && guests;
         if settings.require_sign_in {
             world.access = Access::Session;
         }

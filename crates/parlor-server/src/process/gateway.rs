@@ -145,7 +145,7 @@ impl Server {
                 characters: settings.catalogue_quota(),
                 ..RequestLimits::default()
             },
-            web: settings.web,
+            serves_page: settings.web,
             v1_fallback: settings.v1_fallback,
             ops: match settings.ops {
                 OpsSetting::Open => parlor_gateway::Ops::Open,

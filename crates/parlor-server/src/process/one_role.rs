@@ -68,7 +68,7 @@ pub struct RoleOptions {
     /// The characters, places or bots that it acts for; all if empty.
     pub names: Vec<String>,
     /// Acts only for those who join from the catalogue.
-    pub newcomers: bool,
+    pub only_newcomers: bool,
     /// How many bots.
     pub count: Option<u32>,
     /// The dialect of the bots.
@@ -198,7 +198,7 @@ fn character_role(server: &Server, options: &RoleOptions) -> anyhow::Result<Worl
         );
     }
     Ok(match options.names.as_slice() {
-        [] if options.newcomers => WorldRole::Cast(CastFilter::Newcomers),
+        [] if options.only_newcomers => WorldRole::Cast(CastFilter::Newcomers),
         [] => WorldRole::Cast(CastFilter::All),
         names => WorldRole::Characters(names.to_vec()),
     })

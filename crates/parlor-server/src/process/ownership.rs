@@ -18,7 +18,7 @@ const CHECK_EVERY: Duration = Duration::from_millis(100);
 /// # Errors
 /// Fails with a remedy if they belong to another store.
 pub async fn claim(bus: &dyn Bus, store: &dyn Store, worlds: &[Arc<World>]) -> anyhow::Result<()> {
-    if !bus.capabilities().shared {
+    if !bus.capabilities().is_shared {
         return Ok(());
     }
 

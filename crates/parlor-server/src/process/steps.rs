@@ -20,22 +20,26 @@ pub struct StepParts {
 }
 
 impl StepParts {
-    /// Builds the parts. With `sweeps`, the relay also sends the outbox rows that no other process is sending.
+    /// Builds the parts. With `sweeps_outbox`, the relay also sends the outbox rows that no other process is sending.
     pub fn new(
         runtimes: Vec<WorldRuntime>,
         store: Arc<dyn Store>,
         bus: Arc<dyn Bus>,
         clock: Arc<dyn Clock>,
-        sweeps: bool,
+        sweeps_outbox: bool,
     ) -> Self {
-        Self::of_process(ProcessRuntime::new(runtimes, store, clock), bus, sweeps)
+        Self::of_process(
+            ProcessRuntime::new(runtimes, store, clock),
+            bus,
+            sweeps_outbox,
+        )
     }
 
     /// Like [`Self::new`], for the worlds of `process`.
-    pub fn of_process(process: ProcessRuntime, bus: Arc<dyn Bus>, sweeps: bool) -> Self {
-        let is_durable = bus.capabilities().durable;
+    pub fn of_process(process: ProcessRuntime, bus: Arc<dyn Bus>, sweeps_outbox: bool) -> Self {
+        let is_durable = bus.capabilities().is_durable;
         let runner = Arc::new(StepRunner::of_process(process, is_durable));
-        let (relay, relay_handle) = Relay::new(runner.clone(), bus, sweeps);
+        let (relay, relay_handle) = Relay::new(runner.clone(), bus, sweeps_outbox);
         let director = Arc::new(WorldDirector::new(runner.clone(), relay_handle.clone()));
         Self {
             runner,

@@ -121,11 +121,11 @@ const USUAL_BROKER: &str = "amqp://guest:guest@localhost:5672";
 pub struct ProcessKind<'a> {
     pub worlds: &'a [String],
     /// Roles run apart, so bus and store must be shared.
-    pub apart: bool,
+    pub has_separate_roles: bool,
     /// Looks for RabbitMQ on this machine if no bus is set.
     pub tries_usual_broker: bool,
     /// Sweeps the outbox.
-    pub sweeps: bool,
+    pub sweeps_outbox: bool,
     pub no_migrate: bool,
     /// Records the run of its only world.
     pub record: Option<&'a Path>,
@@ -172,7 +172,14 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
         // A fault can only affect a line that is sent over the bus.
         settings.tuning.chain.get_or_insert(1);
     }
-    check_backends(kind.apart, &settings, &worlds, &*bus, &*store, &*cache)?;
+    check_backends(
+        kind.has_separate_roles,
+        &settings,
+        &worlds,
+        &*bus,
+        &*store,
+        &*cache,
+    )?;
 
     // Migrations come after the checks, so that a store that is refused has not been upgraded.
     prepare_store(config, &settings, &*store, kind.no_migrate).await?;
@@ -185,7 +192,7 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
     let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
     let mut process = ProcessRuntime::new(Vec::new(), store.clone(), clock.clone());
     process.data_cache = data_cache;
-    let steps = StepParts::of_process(process, bus.clone(), kind.sweeps);
+    let steps = StepParts::of_process(process, bus.clone(), kind.sweeps_outbox);
 
     let follows = changes_to_follow(kind.record.is_some(), &worlds);
     let registry = WorldRegistry::new(RegistryOptions {
@@ -197,7 +204,7 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
         own_dialects: kind.own_dialects,
         first_lines: kind.has_opening.then(FirstLines::default),
         retention: retention.clone(),
-        closes: kind.sweeps,
+        closes_conversations: kind.sweeps_outbox,
         follows,
         serves_people: !kind.ignores_people
             && store.keeps_lines()
@@ -206,7 +213,9 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
     registry.start_with(readings).await?;
 
     let mut recorder = None;
-    let mut model_obstacle = kind.apart.then_some(ConnectObstacle::RolesApart);
+    let mut model_obstacle = kind
+        .has_separate_roles
+        .then_some(ConnectObstacle::RolesApart);
     if let Some(path) = kind.record {
         recorder = Some(begin_recording(path, kind.worlds, &registry, &settings).await?);
         model_obstacle = Some(ConnectObstacle::Recording);
@@ -295,22 +304,22 @@ async fn connect_bus(
     Ok(bus)
 }
 
-/// Checks that processes can share the backends, if the roles run `apart`.
+/// Checks that processes can share the backends, if the roles run `has_separate_roles`.
 fn check_backends(
-    apart: bool,
+    has_separate_roles: bool,
     settings: &Settings,
     worlds: &[Arc<World>],
     bus: &dyn Bus,
     store: &dyn Store,
     cache: &dyn Cache,
 ) -> anyhow::Result<()> {
-    if apart && settings.rooms_by_mind && settings.cache == "memory" {
+    if has_separate_roles && settings.rooms_by_mind && settings.cache == "memory" {
         bail!(
             "with 'rooms_by_mind', roles that run apart find each other through Redis: give them all \
              --cache redis://host:6379"
         );
     }
-    if apart && !(bus.capabilities().shared && store.is_shared()) {
+    if has_separate_roles && !(bus.capabilities().is_shared && store.is_shared()) {
         bail!(
             "roles can only run apart on a bus and a store that processes share: set --bus amqp://.. \
              or kafka://.. and --store postgres://.. (now: {} and {})",
@@ -321,8 +330,8 @@ fn check_backends(
 
     let chat_world = worlds.iter().find(|world| world.has_chat());
     if let Some(world) = chat_world
-        && apart
-        && !cache.capabilities().shared
+        && has_separate_roles
+        && !cache.capabilities().is_shared
     {
         bail!(
             "roles of '{}' can only run apart with a cache that processes share: set --cache \

@@ -227,8 +227,8 @@ impl Server {
 
         let role = JobsRole {
             world: world.name.clone(),
-            travels: world.has_travel(),
-            always,
+            begins_travel_run: world.has_travel(),
+            runs_forever: always,
             keys: Arc::new(random_id),
             worlds: self.parts.runner.worlds().clone(),
             store: self.parts.store.clone(),

@@ -36,7 +36,7 @@ pub enum TalkUpdate {
     Rewriting {
         line: MessageId,
         /// True if the pieces are appended to its text instead of replacing it.
-        continues: bool,
+        appends_pieces: bool,
     },
     /// A piece of a line that is being regenerated or continued. Only for connections that asked for pieces.
     RewritePiece(MessageId, String),

@@ -11,7 +11,7 @@ pub struct SentRoomLine {
     /// Who is addressed: names, slugs or seats.
     pub to: Vec<String>,
     /// True if only the addressees hear it.
-    pub whisper: bool,
+    pub is_whisper: bool,
     /// True if its sender hears the answers even when they are no longer connected by then.
     pub is_owed: bool,
     /// The only actions that the answers may take; `None`: all.
@@ -25,7 +25,7 @@ impl SentRoomLine {
             id,
             text: text.into(),
             to: Vec::new(),
-            whisper: false,
+            is_whisper: false,
             is_owed: false,
             actions: None,
         }

@@ -160,17 +160,22 @@ impl StoreAdmin for PostgresStore {
         .await
     }
 
-    async fn set_paused(&self, world: &Slug, paused: bool, now: DateTime<Utc>) -> PortResult<()> {
+    async fn set_paused(
+        &self,
+        world: &Slug,
+        is_paused: bool,
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
         const WHAT: &str = "can't pause or resume a world";
         self.with_transaction(WHAT, |mut transaction| async move {
             lock_world(&mut transaction, world).await?;
-            let change_sql = if paused { PAUSE_SQL } else { RESUME_SQL };
+            let change_sql = if is_paused { PAUSE_SQL } else { RESUME_SQL };
             // If the world is already in that state, nothing is logged.
             if transaction.run(query!(change_sql, world, now)).await? == 0 {
                 return transaction.rollback().await;
             }
 
-            let what = if paused { "paused" } else { "resumed" };
+            let what = if is_paused { "paused" } else { "resumed" };
             transaction.run(query!(LOG_SQL, world, what, now)).await?;
             transaction.commit().await?;
             self.announce_commit();

@@ -155,7 +155,7 @@ pub(crate) async fn write(
         .sends
         .values()
         .copied()
-        .filter(|row| row.parked)
+        .filter(|row| row.is_parked)
         .collect();
     let opened = ledger.opened();
     let changed = ledger.changed();
@@ -214,7 +214,7 @@ fn bind_opened<'q>(query: Query<'q>, opened: &[(&LedgerEntry, i64)]) -> Query<'q
         array(conversations.clone().map(|c| array_text(&c.participants))),
         array(conversations.clone().map(|c| c.topic.as_deref())),
         array(conversations.clone().map(|c| c.exchanges)),
-        array(conversations.clone().map(|c| c.carried)),
+        array(conversations.clone().map(|c| c.inherited_exchanges)),
         array(opened.iter().map(|(entry, _)| entry.messages)),
         array(opened.iter().map(|(entry, _)| entry.asides)),
         array(opened.iter().map(|(entry, _)| entry.since)),
@@ -281,7 +281,7 @@ fn bind_happened<'q>(query: Query<'q>, happened: &[LoggedChange]) -> Query<'q> {
         array(happened.iter().map(|h| h.what)),
         array(happened.iter().map(|h| h.conversation.id)),
         array(happened.iter().map(|h| json_text(&h.conversation))),
-        array(happened.iter().map(|h| h.conversation.carried)),
+        array(happened.iter().map(|h| h.conversation.inherited_exchanges)),
     )
 }
 

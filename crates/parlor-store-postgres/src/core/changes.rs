@@ -104,9 +104,9 @@ fn change(row: &PgRow) -> Result<Change, Error> {
     })
 }
 
-/// The conversation as it was when the change was logged. Its `carried` is stored in a separate column.
+/// The conversation as it was when the change was logged. Its `inherited_exchanges` are stored in a separate column.
 fn logged_conversation(row: &PgRow) -> Result<Conversation, Error> {
     let Json(mut conversation) = row.try_get::<Json<Conversation>, _>(4)?;
-    conversation.carried = count(row.try_get(5)?)?;
+    conversation.inherited_exchanges = count(row.try_get(5)?)?;
     Ok(conversation)
 }

@@ -403,6 +403,6 @@ fn outbox_row(row: &PgRow) -> Result<OutboxRow, Error> {
         inbox: row.try_get(0)?,
         envelope: Arc::new(envelope),
         due_at: row.try_get(1)?,
-        parked: false,
+        is_parked: false,
     })
 }

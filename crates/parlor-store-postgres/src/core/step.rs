@@ -178,7 +178,7 @@ impl PostgresStore {
                     message: cached.message,
                     memory: cached.memory,
                     recalled: Vec::new(),
-                    paused: row.try_get(5)?,
+                    is_paused: row.try_get(5)?,
                     pace: pace(row, 6)?,
                 });
             }
@@ -256,7 +256,7 @@ impl PostgresStore {
         let parks_rows = journeys
             .iter()
             .flat_map(|step| &step.sends)
-            .any(|row| row.parked);
+            .any(|row| row.is_parked);
         if !others_only_clear || parks_rows {
             return Ok(None);
         }
@@ -340,7 +340,7 @@ impl PostgresStore {
         let replaces = ledger
             .sends
             .values()
-            .filter(|row| !row.parked)
+            .filter(|row| !row.is_parked)
             .map(|row| row.envelope.id)
             .collect();
         let part = self.outbox_part(&ledger, replaces);
@@ -488,7 +488,7 @@ fn rows_to_replace(steps: &[Effects]) -> Vec<EventId> {
         .iter()
         .filter(|step| step.guard == Guard::None)
         .flat_map(|step| &step.sends)
-        .filter(|row| !row.parked)
+        .filter(|row| !row.is_parked)
         .map(|row| row.envelope.id)
         .collect()
 }
@@ -609,7 +609,7 @@ fn scenes_from_rows(
                 message: None,
                 memory: Vec::with_capacity(request.window.min(64) as usize),
                 recalled: Vec::new(),
-                paused: row.try_get(1)?,
+                is_paused: row.try_get(1)?,
                 pace: pace(row, 3)?,
             });
         }

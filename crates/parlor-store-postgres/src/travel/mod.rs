@@ -179,7 +179,7 @@ async fn read_places(
     let mut records = connection
         .rows(list, |row| {
             Ok(PlaceRecord {
-                paused: row.try_get(0)?,
+                is_paused: row.try_get(0)?,
                 pace: row.try_get::<Option<i64>, _>(1)?.and_then(pace_from_micros),
                 run: decode_at(row, 2)?,
                 arrival: decode_at(row, 3)?,

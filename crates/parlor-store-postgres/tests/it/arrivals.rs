@@ -63,7 +63,7 @@ fn sending(made: &Move) -> OutboxRow {
         inbox: made.inbox.clone(),
         envelope: Arc::new(Envelope::arrival(made)),
         due_at: made.sent_at,
-        parked: false,
+        is_parked: false,
     }
 }
 

@@ -56,7 +56,7 @@ fn tell(talk: &Conversation, order: u32) -> Effects {
             body: EventBody::Said(message),
         }),
         due_at: now(),
-        parked: false,
+        is_parked: false,
     });
     step
 }

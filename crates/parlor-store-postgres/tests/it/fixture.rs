@@ -31,7 +31,7 @@ pub(crate) fn conversation(n: u32) -> Conversation {
         participants: vec!["Ross".into(), "Rachel".into()],
         topic: None,
         exchanges: 0,
-        carried: 0,
+        inherited_exchanges: 0,
         created_at: now(),
         ended_at: None,
     }
@@ -102,7 +102,7 @@ pub(crate) fn row(n: u32, due_at: DateTime<Utc>, parked: bool) -> OutboxRow {
             body: EventBody::Opening(Opening::default()),
         }),
         due_at,
-        parked,
+        is_parked: parked,
     }
 }
 

@@ -25,7 +25,11 @@ statements! {
 
 /// Builds the query for the lines that match a filter. It gives them in no particular order.
 pub(super) fn list(filter: TalkLineFilter) -> Query {
-    let statement = if filter.latest { &LATEST } else { &EARLIEST };
+    let statement = if filter.prefers_latest {
+        &LATEST
+    } else {
+        &EARLIEST
+    };
     query!(
         *statement,
         filter.talk,

@@ -146,7 +146,11 @@ impl Sessions for dyn Database {
     }
 
     async fn matching_session_lines(&self, filter: TalkLineFilter) -> PortResult<Vec<SessionLine>> {
-        let statement = if filter.latest { &LATEST } else { &EARLIEST };
+        let statement = if filter.prefers_latest {
+            &LATEST
+        } else {
+            &EARLIEST
+        };
         let TalkLineFilter {
             talk,
             after,

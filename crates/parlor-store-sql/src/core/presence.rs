@@ -12,7 +12,7 @@ use parlor_ports::presence::{DesiredState, FORGOTTEN_AFTER, Presence, RoleRecord
 use uuid::Uuid;
 
 decode_fields! {
-    RoleRecord: id, report, seen_at, ended, supervised_at, desired_state;
+    RoleRecord: id, report, seen_at, has_ended, supervised_at, desired_state;
 }
 
 statements! {

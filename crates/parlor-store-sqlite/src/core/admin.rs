@@ -123,14 +123,19 @@ impl StoreAdmin for SqliteStore {
         .await
     }
 
-    async fn set_paused(&self, world: &Slug, paused: bool, now: DateTime<Utc>) -> PortResult<()> {
+    async fn set_paused(
+        &self,
+        world: &Slug,
+        is_paused: bool,
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
         if let Some(ephemeral) = &self.ephemeral {
-            ephemeral.set_paused(world, paused);
+            ephemeral.set_paused(world, is_paused);
             return Ok(());
         }
         let world = world.clone();
         self.write("pause or resume", move |tx| {
-            set_paused(tx, &world, paused, now)
+            set_paused(tx, &world, is_paused, now)
         })
         .await
     }

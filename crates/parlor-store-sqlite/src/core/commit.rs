@@ -45,7 +45,7 @@ const INSERT_SENDING: &str = "INSERT OR REPLACE INTO outbox (id, world, due_at, 
 pub(crate) struct EncodedStep {
     guard: Guard,
     /// The step was decided on top of the one before it in the batch, and is stale if that one is.
-    follows: bool,
+    depends_on_previous: bool,
     /// The conversations that the step opens, each with its participants joined.
     opened: Vec<(Conversation, String)>,
     messages: Vec<EncodedMessage>,
@@ -83,7 +83,7 @@ impl EncodedStep {
 
         Ok(Self {
             guard: effects.guard.clone(),
-            follows: effects.depends_on_previous,
+            depends_on_previous: effects.depends_on_previous,
             opened,
             messages,
             moves: effects.moves.iter().map(EncodedMove::encode).collect(),
@@ -182,7 +182,7 @@ impl WriteResult {
                 message: encoded.message.with_order(line.order),
                 audience: Arc::clone(&encoded.audience_names),
                 position,
-                ends: closes_conversation,
+                ends_conversation: closes_conversation,
             })
         }));
     }
@@ -227,7 +227,8 @@ pub(crate) fn commit(tx: &mut Tx<'_>, steps: &[EncodedStep]) -> Result<WriteResu
     let mut lines = Vec::new();
     let mut outcomes = Vec::with_capacity(steps.len());
     for (step_index, step) in steps.iter().enumerate() {
-        let follows_stale_step = step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
+        let follows_stale_step =
+            step.depends_on_previous && outcomes.last() == Some(&CommitOutcome::Stale);
         outcomes.push(if follows_stale_step {
             CommitOutcome::Stale
         } else {
@@ -440,7 +441,7 @@ fn insert_conversation(
         conversation.kind,
         conversation.status,
         conversation.exchanges,
-        conversation.carried,
+        conversation.inherited_exchanges,
         conversation.parent_id,
         participants,
         conversation.topic,
@@ -577,7 +578,7 @@ fn insert_outbox_row(
     let row = &sending.row;
     let envelope = &sending.row.envelope;
     let world = tx.world(envelope.world.as_str())?;
-    let taken_at = (!row.parked).then_some(tx.now);
+    let taken_at = (!row.is_parked).then_some(tx.now);
     statement.execute(params![
         envelope.id,
         world,

@@ -83,7 +83,7 @@ fn read_row(row: &Row<'_>) -> rusqlite::Result<(i64, OutboxRow)> {
         inbox: row.get(4)?,
         envelope: Arc::new(envelope),
         due_at: codec::time(row, 3)?,
-        parked: false,
+        is_parked: false,
     };
     let seq = row.get(0)?;
     Ok((seq, outbox_row))

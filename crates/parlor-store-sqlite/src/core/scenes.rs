@@ -131,7 +131,7 @@ fn scene_from_cache(
             message: cached.message,
             memory: cached.memory,
             recalled: Vec::new(),
-            paused: row.get(5)?,
+            is_paused: row.get(5)?,
             pace: pacing::pace(row, 6)?,
         }))
     });
@@ -170,7 +170,7 @@ fn scene_from_database(
         message,
         memory,
         recalled: Vec::new(),
-        paused,
+        is_paused: paused,
         pace,
     }))
 }

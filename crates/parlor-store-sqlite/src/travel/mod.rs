@@ -118,7 +118,7 @@ fn read_place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> 
     let Some((world, paused, pace)) = world_row else {
         return Ok(record);
     };
-    record.paused = paused;
+    record.is_paused = paused;
     record.pace = pace;
     let Some((run, ..)) = current_run(conn, world)? else {
         return Ok(record);
@@ -167,7 +167,7 @@ fn read_arrival(
         let values = params![world, character.slug, id];
         let occupant = arriving.query_row(values, |row| {
             Ok(Occupant {
-                arriving: true,
+                is_arriving: true,
                 ..read_occupant(row)?
             })
         });
@@ -182,7 +182,7 @@ fn read_occupant(row: &Row<'_>) -> rusqlite::Result<Occupant> {
         slug: codec::slug(row, 0)?,
         tired: row.get(1)?,
         since: codec::time(row, 2)?,
-        arriving: false,
+        is_arriving: false,
     })
 }
 

@@ -104,7 +104,7 @@ impl ChatParts {
                 inbox: world.inbox_of(character),
                 envelope: Arc::new(request.clone()),
                 due_at: self.runner.clock().now(),
-                parked: false,
+                is_parked: false,
             };
             self.send_request(row).await?;
         }

@@ -63,7 +63,7 @@ impl AnswerRequest<'_> {
             inbox: self.world.inbox_of(self.character),
             envelope: Arc::new(envelope),
             due_at: at,
-            parked: false,
+            is_parked: false,
         }
     }
 }

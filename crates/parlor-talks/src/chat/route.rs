@@ -39,7 +39,7 @@ impl TurnRoute<'_> {
 
     /// True if an answer is safe on this route without a row in the outbox.
     pub(super) fn is_durable(&self) -> bool {
-        self.world.has_chat_inboxes() && self.bus.capabilities().durable
+        self.world.has_chat_inboxes() && self.bus.capabilities().is_durable
     }
 }
 

@@ -86,7 +86,7 @@ impl ChatHub {
             permit,
             seat: slot.seat,
             known_through: session.line_count,
-            wants_pieces: join.pieces,
+            wants_pieces: join.wants_pieces,
         };
 
         // Open the chat in the hub unless it is open already, and add the listener to it.
@@ -244,7 +244,10 @@ impl ChatSource {
                 continues,
             } => {
                 self.rewriting = Some((line, revision));
-                TalkUpdate::Rewriting { line, continues }
+                TalkUpdate::Rewriting {
+                    line,
+                    appends_pieces: continues,
+                }
             }
             SessionNotice::RewritePiece { line, text } => TalkUpdate::RewritePiece(line, text),
             SessionNotice::Status { state, is_over } => {

@@ -71,7 +71,7 @@ fn with_token_counts(mut utterance: Utterance, prepared: &PreparedAnswer) -> Cha
         },
         text: utterance.text,
         calls: utterance.calls,
-        fallback: utterance.marks.fallback,
+        is_fallback: utterance.marks.fallback,
         is_unmatched: utterance.marks.is_unmatched,
         help: prepared
             .help_after(utterance.verdict.as_ref())

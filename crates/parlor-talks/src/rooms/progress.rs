@@ -101,7 +101,7 @@ impl<'a> TurnProgress<'a> {
             (TurnNews::Begun, None) => TalkUpdate::Typing(turn.speaker, room.name_of(turn.speaker)),
             (TurnNews::Begun, Some(line)) => TalkUpdate::Rewriting {
                 line,
-                continues: turn.task == ChatTask::Continue,
+                appends_pieces: turn.task == ChatTask::Continue,
             },
             (TurnNews::Piece(text), None) => TalkUpdate::Piece(Arc::new(AnswerPiece {
                 seat: turn.speaker,

@@ -203,13 +203,13 @@ impl RoomService {
             .await
     }
 
-    /// Connects a person to the room. With `pieces`, lines are also sent as they are generated.
+    /// Connects a person to the room. With `wants_pieces`, lines are also sent as they are generated.
     pub async fn connect(
         &self,
         visitor: &Visitor,
         id: ConversationId,
         after: Option<LastLine>,
-        pieces: bool,
+        wants_pieces: bool,
     ) -> Result<TalkConnection, TalkError> {
         let host = &self.0;
         let account = visitor.account;
@@ -253,7 +253,7 @@ impl RoomService {
             permit,
             seat,
             known_through,
-            wants_pieces: pieces,
+            wants_pieces,
         });
 
         // Seat the person, and record that this process holds their connection.
@@ -410,7 +410,7 @@ impl RoomHost {
         let earlier = has_earlier.then(|| TalkLineFilter {
             after: filter.before - 1,
             before: first_of_latest,
-            latest: false,
+            prefers_latest: false,
             limit: PIECE_LINES,
             ..filter
         });

@@ -291,7 +291,7 @@ async fn settle_rewrite(
     let words = Rewording {
         text: &turn_words.text,
         is_scripted: turn_words.is_scripted,
-        fallback: turn_words.marks.fallback,
+        is_fallback: turn_words.marks.fallback,
     };
     let locked = local.lock().await;
     let settled = locked

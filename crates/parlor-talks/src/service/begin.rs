@@ -74,14 +74,14 @@ impl Talks {
         .map_err(|error| PortError::terminal("can't begin a chat", error))?
     }
 
-    /// Subscribes to a new or an existing chat with this partner. With `pieces`, answers also arrive while they are
-    /// being written.
+    /// Subscribes to a new or an existing chat with this partner. With `wants_pieces`, answers also arrive while they
+    /// are being written.
     pub async fn join_chat(
         &self,
         visitor: Visitor,
         partner: &ChatPartner,
         mut choice: SessionChoice,
-        pieces: bool,
+        wants_pieces: bool,
     ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
         if let SessionChoice::New(_, setup) = &mut choice {
             self.admit_empty_chat(visitor.account).await?;
@@ -97,7 +97,7 @@ impl Talks {
             world: partner.world.name.clone(),
             character: partner.character.slug.clone(),
             choice,
-            pieces,
+            wants_pieces,
         };
         self.subscribe_to_chat(request).await
     }

@@ -42,7 +42,7 @@ impl CastView {
     /// open or allows guests.
     pub fn may_meet_cast(self, world: &World) -> bool {
         let has_account = self.account.is_some() && !self.is_guest;
-        has_account || world.visiting.guests || world.access == Access::Open
+        has_account || world.visiting.admits_guests || world.access == Access::Open
     }
 
     /// True if they may have a chat in this world.

@@ -95,7 +95,7 @@ impl TalkSeat {
         if talk.owner != self.slot.account {
             return Err(TalkError::NotOwner);
         }
-        if event.whisper || event.to.len() > 1 {
+        if event.is_whisper || event.to.len() > 1 {
             let why = "everybody at the table witnesses an event, and one character reacts: name at most one in 'to'";
             return Err(TalkError::Impossible(why));
         }

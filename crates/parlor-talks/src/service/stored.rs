@@ -61,7 +61,7 @@ impl LinePage {
         TalkLineFilter {
             after: self.after.unwrap_or(0),
             before: self.before.unwrap_or(u32::MAX),
-            latest: self.before.is_some() && self.after.is_none(),
+            prefers_latest: self.before.is_some() && self.after.is_none(),
             ..TalkLineFilter::first(talk, self.limit)
         }
     }
@@ -192,7 +192,7 @@ impl Talks {
         if let Some((first, last)) = lines.first().zip(lines.last())
             && lines.len() < page.limit as usize
         {
-            if filter.latest {
+            if filter.prefers_latest {
                 filter.before = first.order;
             } else {
                 filter.after = last.order;

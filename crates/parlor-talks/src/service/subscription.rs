@@ -79,14 +79,14 @@ pub enum SubscriptionEvent {
 
 impl Talks {
     /// Subscribes a person to one of their talks. They first get the lines that come `after` the last one that they
-    /// have, if they name one. With `pieces`, answers also arrive while they are being written. Also returns the talk as
-    /// it is at that moment.
+    /// have, if they name one. With `wants_pieces`, answers also arrive while they are being written. Also returns the
+    /// talk as it is at that moment.
     pub async fn subscribe(
         &self,
         visitor: Visitor,
         talk: TalkRef,
         after: Option<LastLine>,
-        pieces: bool,
+        wants_pieces: bool,
     ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
         // A room checks the seat itself when somebody connects, so it need not be read here.
         let found = match talk.kind {
@@ -100,7 +100,7 @@ impl Talks {
         let Some((chat, partner)) = chat_with_partner else {
             let connection = self
                 .rooms()?
-                .connect(&visitor, talk.id, after, pieces)
+                .connect(&visitor, talk.id, after, wants_pieces)
                 .await?;
             return Ok(self.subscription(visitor, connection));
         };
@@ -118,7 +118,7 @@ impl Talks {
                 session: chat.id,
                 after,
             },
-            pieces,
+            wants_pieces,
         };
         self.subscribe_to_chat(request).await
     }

@@ -25,7 +25,7 @@ pub(crate) async fn admit(
         };
     }
     let world = parts.worlds().get(world);
-    if !world.is_some_and(|world| world.visiting.guests) {
+    if !world.is_some_and(|world| world.visiting.admits_guests) {
         return Err(TalkError::AccountRequired);
     }
     let Some(spending) = spending else {

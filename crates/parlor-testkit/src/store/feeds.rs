@@ -25,7 +25,7 @@ pub(super) fn post(author: &str, n: u32) -> NewPost {
         participants: vec![author.as_str().into()],
         topic: None,
         exchanges: 0,
-        carried: 0,
+        inherited_exchanges: 0,
         created_at: at(i64::from(n)),
         ended_at: None,
     };

@@ -52,7 +52,7 @@ pub(super) fn conversation(n: u32) -> Conversation {
         participants: vec!["Ross".into(), "Rachel".into()],
         topic: Some("rain".to_owned()),
         exchanges: 0,
-        carried: 0,
+        inherited_exchanges: 0,
         created_at: at(i64::from(n)),
         ended_at: None,
     }
@@ -120,7 +120,7 @@ pub(super) fn say(conversation: &Conversation, order: u32) -> Effects {
     Effects {
         guard: Guard::Advance {
             conversation: conversation.id,
-            exchanges: conversation.carried + order - 1,
+            exchanges: conversation.inherited_exchanges + order - 1,
             close_at: None,
         },
         messages: vec![line(conversation, order)],
@@ -179,7 +179,7 @@ pub(super) fn clearing(ids: &[u32]) -> Effects {
 }
 
 /// A row of `friends`: a line for Rachel in the envelope `event_id(n)`.
-pub(super) fn row(n: u32, due_at: DateTime<Utc>, parked: bool) -> OutboxRow {
+pub(super) fn row(n: u32, due_at: DateTime<Utc>, is_parked: bool) -> OutboxRow {
     let conversation = conversation(n);
     let id = event_id(n);
     OutboxRow {
@@ -194,7 +194,7 @@ pub(super) fn row(n: u32, due_at: DateTime<Utc>, parked: bool) -> OutboxRow {
             body: EventBody::Said(line(&conversation, 1).message),
         }),
         due_at,
-        parked,
+        is_parked,
     }
 }
 

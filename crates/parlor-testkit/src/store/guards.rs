@@ -34,7 +34,7 @@ pub async fn advance_applies_once(store: Arc<dyn Store>) {
 /// A line that comes too late or too early is not written.
 pub async fn advance_on_another_count_is_stale(store: Arc<dyn Store>) {
     let mut talk = conversation(1);
-    (talk.carried, talk.exchanges) = (3, 3);
+    (talk.inherited_exchanges, talk.exchanges) = (3, 3);
     apply(&store, vec![open(&talk), say(&talk, 1)]).await;
 
     let mut behind = say(&talk, 1);
@@ -46,7 +46,10 @@ pub async fn advance_on_another_count_is_stale(store: Arc<dyn Store>) {
     );
 
     let now = stored(&store, talk.id).await;
-    assert_eq!((now.exchanges, now.carried, now.line_count()), (4, 3, 1));
+    assert_eq!(
+        (now.exchanges, now.inherited_exchanges, now.line_count()),
+        (4, 3, 1)
+    );
     assert_eq!(all_messages(&store, talk.id).await.len(), 1);
 }
 

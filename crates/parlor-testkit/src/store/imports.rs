@@ -56,11 +56,11 @@ async fn import(
     store: &Arc<dyn Store>,
     name: &str,
     choice: SlugChoice,
-    replace: bool,
+    may_replace: bool,
 ) -> Result<ImportedCharacter, CardImportError> {
     let options = ImportOptions {
         slug: choice,
-        replace,
+        may_replace,
         requester: Requester::Operator,
         id: Uuid::nil(),
     };
@@ -105,7 +105,7 @@ pub async fn a_card_replaces_nobody_unasked(store: Arc<dyn Store>) {
     }
     let replaced = import(&store, "Zoé", own(), true).await;
     let replaced = replaced.expect("it was asked for");
-    assert_eq!((replaced.slug, replaced.replaced), (slug("zo"), true));
+    assert_eq!((replaced.slug, replaced.has_replaced), (slug("zo"), true));
     for (name, choice) in [("Ada", own()), ("Bo", SlugChoice::Given(slug("ada")))] {
         let refused = import(&store, name, choice, true).await;
         assert!(matches!(refused, Err(CardImportError::Objection(_))));
@@ -149,7 +149,7 @@ pub async fn who_comes_where_people_talk_is_somebody_new(store: Arc<dyn Store>) 
     let import = async |card: &Card, id: u128, replace: bool| {
         let options = ImportOptions {
             slug: SlugChoice::FromName,
-            replace,
+            may_replace: replace,
             requester: Requester::Operator,
             id: Uuid::from_u128(id),
         };
@@ -162,7 +162,7 @@ pub async fn who_comes_where_people_talk_is_somebody_new(store: Arc<dyn Store>) 
     let again = import(&card("Luna"), 2, true)
         .await
         .expect("it was asked for");
-    assert_eq!((again.slug, again.replaced), (id(1), true));
+    assert_eq!((again.slug, again.has_replaced), (id(1), true));
     let removed = store.remove_character(&world.name, &id(1), None).await;
     assert_eq!(removed, Ok(true));
     let next = import(&card("Luna"), 3, false).await.expect("she is new");
@@ -198,7 +198,7 @@ pub async fn a_character_without_an_owner_is_everybodys(store: Arc<dyn Store>) {
     let own = json!({ "owner": gone, "visibility": "private", "likes": ["tea"] });
     let options = ImportOptions {
         slug: SlugChoice::FromName,
-        replace: false,
+        may_replace: false,
         requester: Requester::Operator,
         id: Uuid::from_u128(1),
     };

@@ -145,7 +145,7 @@ pub async fn the_log_page_by_page_is_all_of_it(store: Arc<dyn Store>) {
 /// An opened conversation is shown as it was when it was opened, whatever came later.
 pub async fn the_log_shows_a_conversation_as_it_was_then(store: Arc<dyn Store>) {
     let mut chat = conversation(1);
-    (chat.carried, chat.exchanges) = (2, 2);
+    (chat.inherited_exchanges, chat.exchanges) = (2, 2);
     apply(&store, vec![open(&chat), say(&chat, 1), say_last(&chat, 2)]).await;
 
     let changes = log(&store, Cursor::START, 4).await;

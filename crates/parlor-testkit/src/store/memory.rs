@@ -173,7 +173,7 @@ pub async fn memory_of_an_opening_is_whatever_there_is(store: Arc<dyn Store>) {
     apply(&store, vec![open(&chat)]).await;
     let empty = scene(&store, &chat, None, "Ross", 5).await;
     assert_eq!(
-        (empty.message, empty.memory, empty.paused),
+        (empty.message, empty.memory, empty.is_paused),
         (None, Vec::new(), false)
     );
     assert_eq!(*empty.conversation, chat);
@@ -198,9 +198,9 @@ pub async fn scenes_tell_of_a_pause(store: Arc<dyn Store>) {
     assert!(
         scene(&store, &conversation(1), None, "Ross", 5)
             .await
-            .paused
+            .is_paused
     );
-    assert!(!scene(&store, &elsewhere, None, "Ross", 5).await.paused);
+    assert!(!scene(&store, &elsewhere, None, "Ross", 5).await.is_paused);
 
     store
         .set_paused(&slug("friends"), false, super::fixture::at(2))
@@ -209,7 +209,7 @@ pub async fn scenes_tell_of_a_pause(store: Arc<dyn Store>) {
     assert!(
         !scene(&store, &conversation(1), None, "Ross", 5)
             .await
-            .paused
+            .is_paused
     );
 }
 

@@ -53,5 +53,5 @@ pub async fn scenes_tell_of_a_pace(store: Arc<dyn Store>) {
     assert_eq!(set, Ok(()));
 
     assert_eq!(seen().await.pace, Some(pace(30)));
-    assert!(!seen().await.paused);
+    assert!(!seen().await.is_paused);
 }

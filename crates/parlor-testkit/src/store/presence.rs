@@ -74,7 +74,7 @@ pub async fn roles_tell_of_themselves(store: Arc<dyn Store>) {
         id: id(1),
         report: later,
         seen_at: Some(at(40)),
-        ended: false,
+        has_ended: false,
         supervised_at: None,
         desired_state: DesiredState::Running,
     };
@@ -94,10 +94,10 @@ pub async fn a_role_that_leaves_is_kept_only_by_its_supervisor(store: Arc<dyn St
 
     let known = roles(&store).await;
     assert_eq!(known.len(), 1);
-    assert_eq!((known[0].id, known[0].ended), (id(2), true));
+    assert_eq!((known[0].id, known[0].has_ended), (id(2), true));
 
     heartbeat(&store, 2, &report("character", 1), at(20)).await;
-    assert!(!roles(&store).await[0].ended);
+    assert!(!roles(&store).await[0].has_ended);
 }
 
 /// A supervisor registers its roles and gets their desired states, without overwriting their reports.

@@ -311,7 +311,7 @@ pub async fn a_piece_of_a_room_ends_at_its_bytes(store: Arc<dyn Store>) {
         (true, 6_000, &[4, 5]),
     ] {
         let filter = TalkLineFilter {
-            latest,
+            prefers_latest: latest,
             bytes_max: Some(bytes),
             ..TalkLineFilter::first(room.id, 9)
         };

@@ -124,7 +124,7 @@ pub(super) fn told(n: u32, order: u32) -> NewLine {
             inbox: "chat.user.msg".to_owned(),
             envelope: Arc::new(envelope),
             due_at: at(5),
-            parked: false,
+            is_parked: false,
         }),
         ..line
     }

@@ -68,7 +68,7 @@ pub async fn closing_and_pausing_elsewhere_are_seen_at_once(
         .set_paused(&talk.world, true, at(2_000))
         .await
         .expect("a write without a fault");
-    assert!(answering(&one, &talk, 1).await.paused);
+    assert!(answering(&one, &talk, 1).await.is_paused);
     other
         .close_conversation(talk.id, at(3_000))
         .await

@@ -70,7 +70,7 @@ pub(super) fn sending(made: &Move) -> OutboxRow {
         inbox: made.inbox.clone(),
         envelope: Arc::new(Envelope::arrival(made)),
         due_at: made.sent_at,
-        parked: false,
+        is_parked: false,
     }
 }
 
@@ -280,7 +280,7 @@ pub async fn a_move_is_sent_and_arrives(store: Arc<dyn Store>) {
     assert_eq!(
         hall.occupants
             .iter()
-            .map(|h| h.arriving)
+            .map(|h| h.is_arriving)
             .collect::<Vec<_>>(),
         [false, true, true]
     );
@@ -646,7 +646,7 @@ pub async fn places_tell_of_pause_and_pace(store: Arc<dyn Store>) {
         .await
         .expect("it is there");
     let tower = place(&store, "tower", None).await;
-    assert_eq!((tower.paused, tower.pace), (true, Some(pace)));
+    assert_eq!((tower.is_paused, tower.pace), (true, Some(pace)));
 }
 
 /// A move comes back from the outbox unchanged.

@@ -42,7 +42,7 @@ impl DirectoryRole {
     /// Maintains the directory of a world on `runner`.
     pub fn new(world: Slug, runner: Arc<StepRunner>, bus: Arc<dyn Bus>) -> Self {
         // An embedded bus has no other process that could bring an inbox back.
-        if bus.capabilities().shared {
+        if bus.capabilities().is_shared {
             runner.bot_departures.watch(&world);
         }
 

@@ -38,7 +38,7 @@ impl BotsRole {
         let Some((names, since)) = &self.returning else {
             return Ok(true);
         };
-        if self.bus.capabilities().shared {
+        if self.bus.capabilities().is_shared {
             // A shared bus recreates an inbox for any consumer of it, so the wait has a time limit.
             let patience = Duration::from_secs(self.rules.lease_seconds.into());
             if since.elapsed() < patience && self.have_inboxes(names).await? {

@@ -313,7 +313,7 @@ impl Producer {
             topic: conversation.topic.clone(),
             details: ConversationDetails {
                 about: about.to_owned(),
-                conflict: conversation.conflict,
+                conflict: conversation.has_conflict,
                 coins: conversation.coins,
             },
             lines,

@@ -124,7 +124,7 @@ impl LocalInbox {
                 token: NO_TOKEN,
                 inbox: INBOX.to_owned(),
                 content: Ok(envelope),
-                redelivered: false,
+                is_redelivered: false,
             })
             .collect()
     }

@@ -92,7 +92,7 @@ pub struct Playback {
     /// The last message to replay; `None` replays everything.
     pub until: Option<MessageId>,
     /// Continue even if the world or the program has changed.
-    pub lenient: bool,
+    pub tolerates_changes: bool,
 }
 
 pub struct Player<'a> {
@@ -315,7 +315,7 @@ impl<'a> Player<'a> {
         for change in &changes {
             if let Happening::Message(message) = &change.happening {
                 self.replayed.insert(message.id);
-                if !playback.lenient {
+                if !playback.tolerates_changes {
                     self.compare(message)?;
                 }
             }

@@ -40,7 +40,7 @@ impl StepRunner {
         let record = check_record(event, world, record)?;
 
         // In a paused world, the event goes back into the outbox until the world resumes.
-        if record.paused {
+        if record.is_paused {
             let inbox = world.inbox_in(&record.conversation, character);
             let spans = StepSpans::of(event, || inbox.clone(), &batch_timer.decided(event));
             let parked = self.park(event, inbox);

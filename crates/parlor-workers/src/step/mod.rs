@@ -384,13 +384,13 @@ impl StepRunner {
         batch.commit().await
     }
 
-    /// Runs one event through the step with words supplied from outside. With `last`, the line ends its
+    /// Runs one event through the step with words supplied from outside. With `is_last`, the line ends its
     /// conversation.
-    pub async fn say(&self, event: &Arc<Envelope>, text: String, last: bool) -> StepResult {
+    pub async fn say(&self, event: &Arc<Envelope>, text: String, is_last: bool) -> StepResult {
         let (records, timer) = self.load(std::slice::from_ref(event)).await;
         let record = records.into_iter().next().flatten();
 
-        let given = Some(SuppliedWords { text, last });
+        let given = Some(SuppliedWords { text, is_last });
         let mut decided = DecidedBatch::with_capacity(1);
         decided.push(match self.decide(event, record, &timer, given).await {
             Continue(lines) => Progress::Commit(self.settle(self.find_words(lines).await)),
@@ -433,7 +433,7 @@ impl StepRunner {
 
         let delivered = decided.delivered.clone();
         // A late line is said even if its conversation is closed, so the end of the conversation must not cancel it.
-        if decided.plan.lines.iter().any(|line| line.late) {
+        if decided.plan.lines.iter().any(|line| line.may_follow_end) {
             return self.settle(self.find_words(decided).await);
         }
         tokio::select! {
@@ -447,7 +447,7 @@ impl StepRunner {
 struct SuppliedWords {
     text: String,
     /// Whether the line ends its conversation.
-    last: bool,
+    is_last: bool,
 }
 
 impl SuppliedWords {
@@ -458,7 +458,7 @@ impl SuppliedWords {
         };
         if let Some(line) = plan.lines.first_mut() {
             line.words = WordSource::Given(self.text);
-            if self.last {
+            if self.is_last {
                 plan.exchanges_max = Some(line.exchange());
             }
         }

@@ -35,7 +35,7 @@ pub(super) struct CachedPlace {
 pub(super) struct Arrival {
     state: Option<MoveState>,
     /// The arrival's group has continued from another place.
-    relieved: bool,
+    group_has_moved_on: bool,
     people: Vec<Occupant>,
 }
 
@@ -58,22 +58,22 @@ impl Arrival {
                 slug: who.slug.clone(),
                 tired: *tired,
                 since: made.sent_at,
-                arriving: true,
+                is_arriving: true,
             });
         (made.characters.len() == made.tired.len()).then(|| Self {
             state: Some(MoveState::Sent),
             // If the group was relieved, the guard rejects the onward move and the store is queried.
-            relieved: false,
+            group_has_moved_on: false,
             people: people.collect(),
         })
     }
 
     /// Builds the arrival from the store's record.
     pub(super) fn from_record(record: &PlaceRecord) -> Self {
-        let people = record.occupants.iter().filter(|here| here.arriving);
+        let people = record.occupants.iter().filter(|here| here.is_arriving);
         Self {
             state: record.arrival,
-            relieved: record.group_has_moved_on,
+            group_has_moved_on: record.group_has_moved_on,
             people: people.cloned().collect(),
         }
     }
@@ -87,7 +87,7 @@ impl CachedPlace {
     /// Whether the cached state can be relied on.
     pub(super) fn is_reliable(&self, now: DateTime<Utc>) -> bool {
         self.read_at.is_some_and(|at| (now - at).abs() < FRESH_FOR)
-            && !self.record.paused
+            && !self.record.is_paused
             && self.record.run.is_some()
     }
 
@@ -99,7 +99,7 @@ impl CachedPlace {
         leaving: &Reservations,
         now: DateTime<Utc>,
     ) {
-        record.occupants.retain(|here| !here.arriving);
+        record.occupants.retain(|here| !here.is_arriving);
         leaving.remove_reserved(place_key, &mut record.occupants);
         self.record = record;
         self.read_at = Some(now);
@@ -109,7 +109,7 @@ impl CachedPlace {
     /// Adds an arrival that is about to be decided.
     pub(super) fn receive(&mut self, arrival: Arrival) {
         self.record.arrival = arrival.state;
-        self.record.group_has_moved_on = arrival.relieved;
+        self.record.group_has_moved_on = arrival.group_has_moved_on;
         for occupant in arrival.people {
             self.record
                 .occupants
@@ -120,7 +120,7 @@ impl CachedPlace {
 
     /// Removes those who did not arrive after all.
     pub(super) fn drop_arriving(&mut self) {
-        self.record.occupants.retain(|here| !here.arriving);
+        self.record.occupants.retain(|here| !here.is_arriving);
     }
 
     /// Applies an arrival and its onward moves, so that the batch's next arrival sees them.
@@ -145,8 +145,8 @@ impl CachedPlace {
             }
         }
 
-        for occupant in occupants.iter_mut().filter(|occupant| occupant.arriving) {
-            occupant.arriving = false;
+        for occupant in occupants.iter_mut().filter(|occupant| occupant.is_arriving) {
+            occupant.is_arriving = false;
             self.newcomers.insert(occupant.slug.clone());
         }
     }
@@ -234,7 +234,7 @@ mod tests {
     fn hut(people: &[&str]) -> CachedPlace {
         let arrival = Arrival::from_move(&made("hall", "hut", people)).unwrap();
         let people = arrival.people.into_iter().map(|here| Occupant {
-            arriving: false,
+            is_arriving: false,
             ..here
         });
         let record = PlaceRecord {
@@ -280,9 +280,9 @@ mod tests {
         let mut cached = hut(&["a"]);
         let soon = DateTime::UNIX_EPOCH + FRESH_FOR / 2;
         assert!(cached.is_reliable(soon) && !cached.is_reliable(soon + FRESH_FOR));
-        cached.record.paused = true;
+        cached.record.is_paused = true;
         assert!(!cached.is_reliable(soon));
-        cached.record.paused = false;
+        cached.record.is_paused = false;
         cached.invalidate();
         assert!(!cached.is_reliable(soon));
     }

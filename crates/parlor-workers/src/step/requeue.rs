@@ -89,7 +89,7 @@ impl StepRunner {
             inbox,
             envelope: Arc::new(event.redelivery(tries)),
             due_at: self.clock().now() + wait,
-            parked: true,
+            is_parked: true,
         }
     }
 

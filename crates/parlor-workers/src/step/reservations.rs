@@ -94,7 +94,7 @@ mod tests {
             slug: Slug::new(slug).unwrap(),
             tired: 0,
             since: chrono::DateTime::UNIX_EPOCH,
-            arriving: false,
+            is_arriving: false,
         }
     }
 

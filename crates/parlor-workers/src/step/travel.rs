@@ -317,7 +317,7 @@ impl StepRunner {
         };
 
         // Nobody arrives while the world is paused or rests.
-        if record.paused {
+        if record.is_paused {
             let parked = self.park(&arrival.delivered, world.inbox_of_place(place));
             return Progress::Commit(parked.tracked(arrival.spans));
         }

@@ -85,7 +85,7 @@ impl Prompt {
                 text,
                 place: LorePlace::Depth(depth_prompt.depth),
                 role: depth_prompt.role,
-                constant: true,
+                is_constant: true,
                 priority: f64::MAX,
             });
         }

@@ -449,7 +449,7 @@ mod tests {
             suspended_at: None,
             allows_gossip: true,
         };
-        let shown = account_line(&account, None, Terminal { colours: false });
+        let shown = account_line(&account, None, Terminal { has_colours: false });
         let facts = "marla  admin  3 coins  made 1970-01-01 00:00  never came  Marla Quince";
         assert_eq!(shown, facts);
         assert_eq!(to_json(&account)["lastLoginAt"], Value::Null);
@@ -468,7 +468,7 @@ mod tests {
             suspended_at: None,
             allows_gossip: true,
         };
-        let shown = account_line(&account, None, Terminal { colours: false });
+        let shown = account_line(&account, None, Terminal { has_colours: false });
         assert!(shown.ends_with("  Marla nimda"), "{shown:?}");
         let json = json_line(&to_json(&account));
         assert!(json.contains(r"Marla\u202e nimda\udb40\udc41"), "{json}");

@@ -297,7 +297,7 @@ async fn cache_findings(config: &Config) -> Vec<Finding> {
         Ok(cache) => cache,
         Err(error) => return vec![Finding::bad("cache", format!("{error:#}"), "see --cache")],
     };
-    if !cache.capabilities().shared {
+    if !cache.capabilities().is_shared {
         return vec![Finding::good("cache", "memory, in each process")];
     }
     if let Err(error) = cache.ping().await {
@@ -441,7 +441,7 @@ async fn bus_findings(
         }
     };
 
-    if !bus.capabilities().shared {
+    if !bus.capabilities().is_shared {
         return embedded_bus_findings(&*bus, &**store, worlds).await;
     }
 

@@ -281,7 +281,11 @@ mod tests {
             last_used_at: None,
             can_sign_people_in: false,
         };
-        let shown = key_line(&record, DateTime::UNIX_EPOCH, Terminal { colours: false });
+        let shown = key_line(
+            &record,
+            DateTime::UNIX_EPOCH,
+            Terminal { has_colours: false },
+        );
         let facts = "all worlds  until 1970-01-02 00:00  made 1970-01-01 00:00  never used  web";
         assert_eq!(shown, format!("{}  {facts}", one.prefix()));
     }

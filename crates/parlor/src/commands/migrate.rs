@@ -64,7 +64,7 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
         resolve::bus(&config.settings, &store, clock.clone())
     })
     .await?;
-    if bus.capabilities().shared {
+    if bus.capabilities().is_shared {
         declare_inboxes(&*bus, &*store, &worlds, &args, wait).await?;
     }
 

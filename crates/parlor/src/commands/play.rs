@@ -50,7 +50,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         files.world.clone()
     };
     let opening = OpeningRequest {
-        scripted: false,
+        is_scripted: false,
         from: find_character(&world, args.from.as_deref())?,
         to: find_character(&world, args.to.as_deref())?,
         topic: args.topic,

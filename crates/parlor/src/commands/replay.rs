@@ -67,7 +67,7 @@ impl ReplayContext<'_> {
         let stop_at = args.until.as_ref().or(args.fork.as_ref());
         let playback = Playback {
             until: stop_at.map(|text| player.find(text)).transpose()?,
-            lenient: args.lenient,
+            tolerates_changes: args.lenient,
         };
 
         let mut printer = Printer {
@@ -131,7 +131,7 @@ impl ReplayContext<'_> {
             self.replay_runner(listener.listen_to(player.dialects(self.dialect_names())))?;
         let playback = Playback {
             until: None,
-            lenient: self.args.lenient,
+            tolerates_changes: self.args.lenient,
         };
         let replayed = FirstLines::default();
         player

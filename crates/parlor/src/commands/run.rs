@@ -65,7 +65,7 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
     let mut server = Server { parts, lifecycle };
     let options = RoleOptions {
         names: args.names,
-        newcomers: args.newcomers,
+        only_newcomers: args.newcomers,
         count: args.count,
         dialect: args.dialect,
         starts: Starts::of(args.start_once, args.keep_going),
@@ -80,9 +80,9 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
 fn process_kind(role: RoleName, args: &RunArgs) -> ProcessKind<'_> {
     ProcessKind {
         worlds: &args.worlds,
-        apart: true,
+        has_separate_roles: true,
         tries_usual_broker: role == RoleName::Bot,
-        sweeps: role == RoleName::Relay,
+        sweeps_outbox: role == RoleName::Relay,
         no_migrate: args.no_migrate,
         ignores_people: matches!(
             role,

@@ -409,7 +409,7 @@ mod tests {
             latest_failures: Vec::new(),
             hides_worlds: false,
         };
-        let lines = report_lines(&report, Terminal { colours: false }, false);
+        let lines = report_lines(&report, Terminal { has_colours: false }, false);
         let expected = [
             "day         world    model                  calls  failed  fallback         in  out    mean     p50  p99",
             "2026-05-01  friends  gemini:gemini-3-flash  1,000       2         0  1,234,567   12  410 ms  380 ms    -",

@@ -31,7 +31,7 @@ fn marla() -> Prompt {
         text: text.to_owned(),
         place,
         role: LoreRole::System,
-        constant: false,
+        is_constant: false,
         priority: 0.0,
     };
     Prompt {
@@ -78,7 +78,7 @@ fn lore_leaves_space_for_the_talk() {
         text: format!("Fact {n}: {}", "and so on ".repeat(100)),
         place: LorePlace::AfterDescription,
         role: LoreRole::System,
-        constant: false,
+        is_constant: false,
         priority: 0.0,
     };
     prompt.lore = (0..12).map(entry).collect();
@@ -98,7 +98,7 @@ fn constant_lore_is_shortened_if_it_is_too_long() {
         text: format!("Fact {n}: {}", "and so on ".repeat(1_000)),
         place: LorePlace::AfterDescription,
         role: LoreRole::System,
-        constant: n < 10,
+        is_constant: n < 10,
         priority: 0.0,
     };
     prompt.lore = (0..11).map(entry).collect();
@@ -131,7 +131,7 @@ fn lore_with_a_depth_is_inserted_between_the_lines() {
         text: text.to_owned(),
         place: LorePlace::Depth(depth),
         role,
-        constant: false,
+        is_constant: false,
         priority: 0.0,
     };
     prompt.lore = vec![

@@ -46,7 +46,9 @@ impl BotTurn {
         };
         conversation.is_none_or(|conversation| {
             // A side thread's count of exchanges includes those that it carried over from its parent.
-            let lines_said = conversation.exchanges.saturating_sub(conversation.carried);
+            let lines_said = conversation
+                .exchanges
+                .saturating_sub(conversation.inherited_exchanges);
             !conversation.is_active() || lines_said > self.order
         })
     }
@@ -130,7 +132,7 @@ mod tests {
                     body: Vec::new().into(),
                     reason: String::new(),
                 }),
-                redelivered: false,
+                is_redelivered: false,
             };
             lines.hold(turn, delivery).map(|oldest| oldest.token.tag)
         });

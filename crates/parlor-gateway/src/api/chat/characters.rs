@@ -357,7 +357,9 @@ fn find_visible_to_anybody(
         Ok(person) => find_visible(person, app, id),
         Err(refusal) => CastView::default()
             .find_partner(&app.worlds, None, id)
-            .filter(|(world, _)| world.visiting.guests && refusal.code() == "sign_in_required")
+            .filter(|(world, _)| {
+                world.visiting.admits_guests && refusal.code() == "sign_in_required"
+            })
             .ok_or_else(|| refusal.clone()),
     }
 }

@@ -194,10 +194,10 @@ impl<'a> LineSearch<'a> {
             // Find the gossip that passes this line on. It is the first line of a side thread.
             let is_line = message.kind == MessageKind::Line;
             // A side thread continues its parent's exchange count from the line that it passes on.
-            let exchange = cached.conversation.carried + message.order;
+            let exchange = cached.conversation.inherited_exchanges + message.order;
             let mut retellings = Vec::new();
             for thread in &cached.side_threads {
-                if is_line && thread.carried == exchange {
+                if is_line && thread.inherited_exchanges == exchange {
                     retellings.extend(self.line_at(thread.id, 1).await?);
                 }
             }
@@ -234,7 +234,9 @@ impl<'a> LineSearch<'a> {
         let Some(parent) = self.store.conversation(parent_id).await? else {
             return Ok(None);
         };
-        let order = thread.carried.saturating_sub(parent.carried);
+        let order = thread
+            .inherited_exchanges
+            .saturating_sub(parent.inherited_exchanges);
         self.line_at(parent.id, order).await
     }
 

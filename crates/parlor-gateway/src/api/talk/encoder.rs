@@ -150,7 +150,10 @@ impl FrameSet for ChatFrames {
             // The updates below are notices, which only a set with commands has.
             _ if !self.has_commands => return None,
             TalkUpdate::Changed(named) => ServerFrame::changed(session_id, &named.line),
-            &TalkUpdate::Rewriting { line, continues } => ServerFrame::Rewriting {
+            &TalkUpdate::Rewriting {
+                line,
+                appends_pieces: continues,
+            } => ServerFrame::Rewriting {
                 session_id,
                 line,
                 continues,

@@ -158,7 +158,7 @@ pub(crate) fn with_addressees(
     match &mut request {
         SeatRequest::Line(line) => {
             line.to = members;
-            line.whisper = whisper.is_some();
+            line.is_whisper = whisper.is_some();
         }
         SeatRequest::Command(TalkCommand::GoOn { to, .. })
             if whisper.is_none() && members.len() <= 1 =>
@@ -203,7 +203,7 @@ mod tests {
             99,
             Uuid::nil,
         ) {
-            Ok(SeatRequest::Line(line)) => Ok((line.whisper, line.to.join("+"))),
+            Ok(SeatRequest::Line(line)) => Ok((line.is_whisper, line.to.join("+"))),
             Ok(other) => panic!("{other:?}"),
             Err(mistake) => Err(mistake.0),
         };

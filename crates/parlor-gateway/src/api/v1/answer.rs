@@ -88,7 +88,7 @@ pub(super) async fn answer<F: AnswerFormat>(
     };
 
     let format = make_format(header);
-    if !request.stream {
+    if !request.is_streamed {
         let no_pieces = None;
         let answer = question.ask(no_pieces).await?;
         help.note_answer(&answer);

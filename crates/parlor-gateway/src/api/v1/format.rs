@@ -51,7 +51,7 @@ impl FinalAnswer<'_> {
 
     /// Adds Parlor's own fields, if they apply.
     pub(super) fn add_own_fields(&self, object: &mut Value) {
-        if self.answer.fallback {
+        if self.answer.is_fallback {
             object["fallback"] = json!(true);
         }
         if self.answer.is_unmatched {

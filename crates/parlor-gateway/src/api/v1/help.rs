@@ -108,7 +108,7 @@ impl Help {
         }
         Some(CharacterAnswer {
             text: self.crisis.answer(&[], &Dice::new(0, id))?.to_owned(),
-            fallback: true,
+            is_fallback: true,
             ..CharacterAnswer::default()
         })
     }

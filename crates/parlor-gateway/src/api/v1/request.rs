@@ -61,7 +61,7 @@ pub(super) struct TalkRequest {
     pub(super) model: String,
     pub(super) talk: SentTalk,
     pub(super) person: Option<String>,
-    pub(super) stream: bool,
+    pub(super) is_streamed: bool,
     pub(super) usage_in_stream: bool,
     pub(super) sampling: Sampling,
     pub(super) form: ReplyForm,
@@ -111,7 +111,7 @@ impl TalkRequest {
                 .as_ref()
                 .and_then(Value::as_str)
                 .and_then(person_name),
-            stream: sent.stream.unwrap_or(false),
+            is_streamed: sent.stream.unwrap_or(false),
             usage_in_stream: with_usage.unwrap_or(false),
             sampling,
             form: form.read(FIELDS)?,

@@ -188,8 +188,8 @@ proptest! {
             prop_assert_eq!(&book.entries[0].content, "The lamp burns whale oil.");
             for (read, written) in book.entries[1..].iter().zip(&entries) {
                 prop_assert_eq!(&read.content, &written.content, "{}", program);
-                prop_assert_eq!(read.constant, written.constant, "{}", program);
-                prop_assert_eq!(read.enabled, written.enabled, "{}", program);
+                prop_assert_eq!(read.is_constant, written.constant, "{}", program);
+                prop_assert_eq!(read.is_enabled, written.enabled, "{}", program);
                 prop_assert!((read.order - f64::from(written.order)).abs() < 0.5, "{}", program);
                 for key in &written.keys {
                     let talk = parlor_cards::lore::LoreContext { lines: &[key], ..Default::default() };

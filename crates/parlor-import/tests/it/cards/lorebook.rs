@@ -293,7 +293,7 @@ fn lore_goes_where_the_entry_or_its_decorators_say_with_macros_filled() {
     let lore = |text: &str, place, role| (text.to_owned(), place, role);
     use {LorePlace as At, LoreRole as By};
     let told = lore_for(&prompt(card, &["hi"]));
-    assert!(told.iter().all(|lore| lore.constant));
+    assert!(told.iter().all(|lore| lore.is_constant));
     let told = told
         .into_iter()
         .map(|lore: Lore| (lore.text, lore.place, lore.role));

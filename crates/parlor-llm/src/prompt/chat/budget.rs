@@ -74,7 +74,7 @@ impl<'a> ChatLayout<'a> {
         let constant_lore_tokens: usize = prompt
             .lore
             .iter()
-            .filter(|lore| lore.constant)
+            .filter(|lore| lore.is_constant)
             .map(|lore| estimate(&lore.text))
             .sum();
         constant_lore_tokens
@@ -170,10 +170,10 @@ impl<'a> ChatLayout<'a> {
         let keyed_tokens: usize = book
             .iter()
             .flat_map(|book| &book.entries)
-            .filter(|entry| entry.enabled && !entry.is_constant())
+            .filter(|entry| entry.is_enabled && !entry.is_constant())
             .map(|entry| estimate(&entry.content))
             .sum();
-        let active = self.moving_lore.iter().filter(|lore| !lore.constant);
+        let active = self.moving_lore.iter().filter(|lore| !lore.is_constant);
         keyed_tokens
             .min(LoreBudget::within(self.context(), 0).tokens)
             .saturating_sub(active.map(|lore| estimate(&lore.text)).sum())

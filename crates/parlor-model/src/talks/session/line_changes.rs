@@ -441,13 +441,13 @@ mod tests {
     use crate::{MessageId, SpeakerRole};
     use chrono::DateTime;
 
-    fn line(text: &str, fallback: bool) -> SessionLine {
+    fn line(text: &str, is_fallback: bool) -> SessionLine {
         SessionLine {
             id: MessageId(Uuid::nil()),
             order: 2,
             role: SpeakerRole::Ai,
             text: text.to_owned(),
-            fallback,
+            fallback: is_fallback,
             at: DateTime::UNIX_EPOCH,
             changes: LineChanges::default(),
             care: None,

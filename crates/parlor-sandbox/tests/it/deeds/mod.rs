@@ -121,7 +121,7 @@ impl TalkHouse {
         if is_chat {
             let choice = SessionChoice::New(ConversationId(fresh()), Box::new(setup));
             let request = JoinRequest {
-                pieces: true,
+                wants_pieces: true,
                 ..join(ann(), choice)
             };
             let connection = self.server.room.join(request).await.unwrap().connection;
@@ -187,7 +187,7 @@ impl Seat<'_> {
         let id = MessageId(fresh());
         let line = SentRoomLine {
             to: vec![to.to_owned()],
-            whisper,
+            is_whisper: whisper,
             ..SentRoomLine::aloud(id, text)
         };
         self.port()

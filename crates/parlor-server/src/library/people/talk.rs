@@ -77,7 +77,7 @@ impl TalkHandle {
             id: MessageId((parts.talks.ids)()),
             text: checked_text(&parts, text)?,
             to: to.iter().map(|name| (*name).to_owned()).collect(),
-            whisper: !to.is_empty(),
+            is_whisper: !to.is_empty(),
             is_owed: true,
             actions: None,
         };
@@ -470,7 +470,7 @@ fn check_can_whisper(
     request: &SeatRequest,
     subscription: &TalkSubscription,
 ) -> Result<(), ParlorError> {
-    let is_whisper = matches!(request, SeatRequest::Line(line) if line.whisper);
+    let is_whisper = matches!(request, SeatRequest::Line(line) if line.is_whisper);
     if is_whisper && subscription.seat.kind() == TalkKind::Chat {
         return Err(ParlorError::Invalid(
             "a chat has no whispers: use `say`".to_owned(),

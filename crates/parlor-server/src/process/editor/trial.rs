@@ -200,6 +200,6 @@ async fn answer(
     Ok(TrialLine {
         speaker: character.name.to_string(),
         text: answer.text,
-        is_fallback: answer.fallback,
+        is_fallback: answer.is_fallback,
     })
 }

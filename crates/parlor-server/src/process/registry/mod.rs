@@ -60,7 +60,7 @@ pub(crate) struct RegistryOptions {
     pub(crate) first_lines: Option<FirstLines>,
     pub(crate) retention: RetentionPolicy,
     /// Whether this process closes the conversations of characters who leave; one process per store is enough.
-    pub(crate) closes: bool,
+    pub(crate) closes_conversations: bool,
     pub(crate) follows: FollowedChanges,
     /// Whether this process holds people's own characters.
     pub(crate) serves_people: bool,
@@ -213,7 +213,7 @@ impl WorldRegistry {
     /// Checks that this process may use the worlds' names on a broker, and claims them for its store.
     async fn claim(&self, worlds: &[Arc<World>]) -> anyhow::Result<()> {
         let bus = &*self.options.bus;
-        if bus.capabilities().shared {
+        if bus.capabilities().is_shared {
             agreement::check_routing(self.store(), &**self.runner().clock(), worlds).await?;
         }
         ownership::claim(bus, self.store(), worlds).await
@@ -455,7 +455,7 @@ impl WorldRegistry {
                 .bus
                 .forget(&world.name, &inboxes::unused_inboxes(before, world));
         }
-        if !self.options.closes || world.has_chat() {
+        if !self.options.closes_conversations || world.has_chat() {
             return Ok(());
         }
 

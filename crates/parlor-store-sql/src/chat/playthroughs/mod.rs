@@ -161,20 +161,20 @@ async fn read_state(tx: &SqlTransaction, player: &WorldPlayer) -> SqlResult<Play
     Ok(found.unwrap_or_default())
 }
 
-/// Stores a playthrough. With `erases`, SQLite also erases the old state from its files. An empty playthrough gets no
-/// row, so that answers in a world without any playthrough don't have to look for one.
+/// Stores a playthrough. With `erases_deleted`, SQLite also erases the old state from its files. An empty playthrough
+/// gets no row, so that answers in a world without any playthrough don't have to look for one.
 async fn write_state(
     tx: &SqlTransaction,
     player: &WorldPlayer,
     playthrough: &Playthrough,
-    erases: bool,
+    erases_deleted: bool,
 ) {
     let write = if *playthrough == Playthrough::default() {
         query!(DELETE_STATE, player.owner, player.world)
     } else {
         query!(KEEP_STATE, player.owner, player.world, AsJson(playthrough))
     };
-    tx.run(write.erasing_if(erases)).await;
+    tx.run(write.erasing_if(erases_deleted)).await;
 }
 
 async fn read_content(

@@ -401,7 +401,7 @@ impl Responder {
             inbox: world.routing.answers.clone().unwrap_or_default(),
             envelope: Arc::new(envelope),
             due_at: now,
-            parked: false,
+            is_parked: false,
         }
     }
 }

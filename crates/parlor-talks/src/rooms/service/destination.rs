@@ -93,7 +93,7 @@ impl RoomDestination<'_> {
         let to = addressed_seats(rules, room, seat, &sent.to)?;
         self.local.note_connections(room, host.id);
         RoomRules::set_standing(room, seat, MemberStanding::Seated);
-        if sent.whisper && !is_any_present(room, &to) {
+        if sent.is_whisper && !is_any_present(room, &to) {
             return Err(impossible("none of those you whisper to is at the table"));
         }
 
@@ -102,7 +102,7 @@ impl RoomDestination<'_> {
             seat,
             text: line.text.clone(),
             to,
-            whisper: sent.whisper,
+            is_whisper: sent.is_whisper,
             care: line.marks.care.clone(),
             host: host.id,
         };

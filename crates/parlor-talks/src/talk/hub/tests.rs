@@ -69,13 +69,17 @@ fn join(hub: &ChatHub, found: FoundChat) -> (TalkSlot, Receiver<TalkUpdate>) {
         world: found.session.world.clone(),
         character: found.session.character.clone(),
         choice: SessionChoice::New(TALK, Box::default()),
-        pieces: false,
+        wants_pieces: false,
     };
     let joined = hub.subscribe(permit(hub), &request, found).joined;
     (joined.connection.slot, joined.connection.updates)
 }
 
-fn sit(hub: &TalkHub<()>, seat: SeatNumber, pieces: bool) -> (TalkSlot, Receiver<TalkUpdate>) {
+fn sit(
+    hub: &TalkHub<()>,
+    seat: SeatNumber,
+    wants_pieces: bool,
+) -> (TalkSlot, Receiver<TalkUpdate>) {
     let permit = permit(hub);
     let slot = TalkSlot {
         talk: TALK,
@@ -88,7 +92,7 @@ fn sit(hub: &TalkHub<()>, seat: SeatNumber, pieces: bool) -> (TalkSlot, Receiver
         permit,
         seat,
         known_through: 0,
-        wants_pieces: pieces,
+        wants_pieces,
     };
     let updates = hub.open(TALK, || (), |open| open.listeners.add(listener));
     (slot, updates)

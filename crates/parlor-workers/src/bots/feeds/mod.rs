@@ -244,7 +244,7 @@ impl FeedService {
                 likes: post.likes,
                 replies: post.replies,
                 reposts: post.reposts,
-                followed: index < followed_count,
+                is_author_followed: index < followed_count,
             });
             // The `Option` lets each post be moved out by its index below.
             posts.push(Some(post));

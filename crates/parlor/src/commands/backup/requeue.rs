@@ -41,7 +41,7 @@ pub(super) async fn active_conversations(
         let mut batch = Vec::new();
         for conversation in page.items {
             if let Some(mut row) = next_event(store, &engine, world, conversation).await? {
-                row.parked = true;
+                row.is_parked = true;
                 row.due_at = clock.now();
                 let mut effects = Effects::none(row.envelope.id);
                 effects.sends.push(row);
@@ -86,7 +86,7 @@ async fn next_event(
         inbox: world.inbox_in(&conversation, hearer),
         due_at,
         envelope: Arc::new(envelope),
-        parked: true,
+        is_parked: true,
     }))
 }
 

@@ -105,7 +105,7 @@ async fn import_one(
     let slug = args.slug.clone();
     let options = ImportOptions {
         slug: slug.map_or(SlugChoice::FromName, SlugChoice::Given),
-        replace: args.replace,
+        may_replace: args.replace,
         requester: Requester::Operator,
         id: random_id(),
     };
@@ -114,7 +114,7 @@ async fn import_one(
         .await
         .map_err(|error| anyhow!("{label} can't be imported: {}", with_remedy(&error)))?;
 
-    let outcome = if imported.replaced {
+    let outcome = if imported.has_replaced {
         "has been replaced in the catalogue of"
     } else {
         "is in the catalogue of"

@@ -54,7 +54,7 @@ pub(super) fn write(
             with_thousands_separators(stats.passed_over)
         ))?;
     }
-    if stats.thinned {
+    if stats.is_thinned {
         say("dropped the rarest word sequences, to keep the model small")?;
     }
     say(&format!(

@@ -34,7 +34,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
 
     let kind = ProcessKind {
         worlds: &args.worlds,
-        sweeps: true,
+        sweeps_outbox: true,
         no_migrate: args.no_migrate,
         record: args.record.as_deref(),
         has_opening: !args.no_start,

@@ -81,7 +81,7 @@ pub(crate) async fn run(
 ) -> anyhow::Result<ExitStatus> {
     let kind = ProcessKind {
         worlds: &args.worlds,
-        apart: true,
+        has_separate_roles: true,
         no_migrate: args.no_migrate,
         ..ProcessKind::default()
     };
@@ -104,7 +104,7 @@ pub(crate) async fn run(
     let mut spawner = RoleSpawner {
         program,
         env,
-        restart: !args.no_restart,
+        restarts_roles: !args.no_restart,
         planned: Vec::new(),
         requested: settings.listen,
         gateway: listen,
@@ -310,7 +310,7 @@ impl RoleAddresses {
 struct RoleSpawner {
     program: PathBuf,
     env: Vec<(&'static str, String)>,
-    restart: bool,
+    restarts_roles: bool,
     /// The processes that serve a single world, each with its id.
     planned: Vec<(RolePlan, Uuid)>,
     /// The gateway's requested address, whose port may be 0.
@@ -348,7 +348,7 @@ impl RoleSpawner {
             id,
             program: self.program.clone(),
             env: self.env.clone(),
-            restart: self.restart,
+            is_restarted: self.restarts_roles,
             report: presence::report(plan.role, &plan.scope(worlds), now),
             args,
             name: plan.name.clone(),

@@ -40,7 +40,7 @@ pub(crate) struct RoleProcess {
     pub(crate) args: Vec<String>,
     pub(crate) env: Vec<(&'static str, String)>,
     /// Whether it is restarted when it ends by itself.
-    pub(crate) restart: bool,
+    pub(crate) is_restarted: bool,
     /// What is known about it before its first heartbeat.
     pub(crate) report: RoleReport,
 }
@@ -173,7 +173,7 @@ async fn supervise(
             pause = RESTART_AFTER;
             continue;
         }
-        if !role.restart {
+        if !role.is_restarted {
             role.note(&format!("{outcome}; it stays down (--no-restart)"));
             // Stopping and starting it brings it back.
             if wait_for_state(&mut desired, DesiredState::Stopped, &shutdown).await {

@@ -110,7 +110,7 @@ impl BotConnection {
         };
 
         let turn = BotTurn::of(&event);
-        let is_stale = delivery.redelivered && turn.is_over(&*self.app.store).await;
+        let is_stale = delivery.is_redelivered && turn.is_over(&*self.app.store).await;
         let to_acknowledge = match event_frame(&event) {
             Some(frame) if !is_stale => {
                 self.send(&frame).await?;

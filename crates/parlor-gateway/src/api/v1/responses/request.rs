@@ -95,7 +95,7 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
             .as_ref()
             .and_then(Value::as_str)
             .and_then(person_name),
-        stream: sent.stream.unwrap_or(false),
+        is_streamed: sent.stream.unwrap_or(false),
         usage_in_stream: true,
         sampling,
         form: form.read(FIELDS)?,
