@@ -7,6 +7,14 @@ export const STRANGER = { extraHTTPHeaders: { via: '1.1 proxy' } };
 let people = 0;
 
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).last().click();
+
+/** Answers the question that a destructive press has opened, and waits until it is gone. */
+export async function agree(page, name) {
+  const question = page.getByRole('alertdialog');
+  await question.getByRole('button', { name, exact: true }).click();
+  await question.waitFor({ state: 'detached' });
+}
+
 /** A window that is wide enough for the list of talks beside an open one. */
 export const WITH_LIST = { viewport: { width: 1440, height: 900 } };
 

@@ -5,6 +5,7 @@
   import { lengthLimit } from '../lib/length-limit';
   import { router } from '../lib/router.svelte';
 
+  /** Every press that destroys something goes through this question. */
   interface Props {
     title: string;
     text: string;
@@ -15,27 +16,46 @@
     /** The action loses nothing. Only then is its button highlighted. */
     isHarmless?: boolean;
     drop: (password: string) => Promise<void>;
+    /** Words an error of `drop`. The default leaves out what is meant for operators. */
+    describeFailure?: (error: unknown) => string;
     onclose: () => void;
     /** Further fields of its form. */
     children?: Snippet;
   }
-  let { title, text, asks = false, verb = 'Delete', isHarmless = false, drop, onclose, children }: Props = $props();
+  let { title, text, asks = false, verb = 'Delete', isHarmless = false, drop, describeFailure = describeError, onclose, children }: Props = $props();
+
+  /** The usual limit for the pause within a double click. A second press this soon was meant for what was there before. */
+  const DOUBLE_PRESS_MS = 500;
+
+  let isArmed = $state(false);
   let password = $state('');
   let busy = $state(false);
   let failure = $state<string | null>(null);
 
   onMount(() => router.addSheet(() => onclose()));
+  onMount(() => {
+    const timer = setTimeout(() => (isArmed = true), DOUBLE_PRESS_MS);
+    return () => clearTimeout(timer);
+  });
+
+  /** A held key, and a double click that is slower than usual, answer nothing either. */
+  function ignoreRepetition(event: MouseEvent | KeyboardEvent): void {
+    const isRepeated = event instanceof KeyboardEvent ? event.repeat && event.key === 'Enter' : event.detail > 1 && event.target instanceof HTMLButtonElement;
+    if (!isRepeated) return;
+    event.preventDefault();
+    event.stopPropagation();
+  }
 
   async function go(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (busy) return;
+    if (busy || !isArmed) return;
     busy = true;
     failure = null;
     try {
       await drop(password);
       onclose();
     } catch (error) {
-      failure = describeError(error);
+      failure = describeFailure(error);
     } finally {
       busy = false;
     }
@@ -48,7 +68,7 @@
     <AlertDialog.Content class="confirm">
       <AlertDialog.Title level={2} class="confirm-title">{title}</AlertDialog.Title>
       <AlertDialog.Description class="soft">{text}</AlertDialog.Description>
-      <form onsubmit={go}>
+      <form onsubmit={go} onclickcapture={ignoreRepetition} onkeydowncapture={ignoreRepetition}>
         {@render children?.()}
         {#if asks}
           <div>
@@ -59,7 +79,7 @@
         {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
         <div class="buttons">
           <AlertDialog.Cancel type="button" class="button {isHarmless ? '' : 'primary'}">Cancel</AlertDialog.Cancel>
-          <button type="submit" class="button {isHarmless ? 'primary' : 'failure'}" aria-disabled={busy}>{busy ? 'One moment …' : verb}</button>
+          <button type="submit" class="button {isHarmless ? 'primary' : 'failure'}" aria-disabled={busy || !isArmed}>{busy ? 'One moment …' : verb}</button>
         </div>
       </form>
     </AlertDialog.Content>
