@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { answered, lines, newcomer, press, say, sitDown } from './guest.mjs';
+import { agree, answered, lines, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const KEY = 'sk-right-juniper-0123456789';
@@ -151,6 +151,9 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await press(page, 'Change the model');
   await page.getByRole('heading', { name: 'heron is connected' }).waitFor();
   await press(page, 'Disconnect');
+  await page.getByRole('alertdialog').getByText('Its key is deleted').waitFor();
+  assert.notEqual((await server.get('/api/worlds/friends')).model, null);
+  await agree(page, 'Disconnect');
   await page.getByRole('heading', { name: /^On this computer/ }).waitFor();
   assert.equal((await server.get('/api/worlds/friends')).model, null);
   assert.deepEqual(page.faults, []);
@@ -190,6 +193,54 @@ test('the limits are saved in the dialog, and a rejected key leads back to it', 
   const { values } = await server.get('/api/model/limits');
   assert.deepEqual([values.contextTokensMax, values.callsPerDayMax, values.checkEveryLine], [null, 50, true]);
   assert.deepEqual(page.faults, []);
+});
+
+test('a mistake in one limit loses no other and keeps the sheet open, and a second sheet changes only what was typed there', async (t) => {
+  const server = await start(t, ['companions']);
+  const choice = { provider: 'ollama', model: 'pebble', address: address() };
+  await fetch(`${server.url}/api/model`, { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify(choice) });
+  const [page, other] = [await visit(browser, `${server.url}/ops`), await visit(browser, `${server.url}/ops`)];
+  for (const one of [page, other]) {
+    await press(one, 'Change the model');
+    await one.getByLabel('Calls per day').waitFor();
+  }
+
+  await page.getByLabel('Context size').fill('8k');
+  await page.getByLabel('Calls per day').fill('300');
+  for (const close of [() => press(page, 'Done'), () => page.keyboard.press('Escape')]) {
+    await page.getByLabel('Calls per day').focus();
+    await close();
+    await page.locator('[aria-invalid=true]:focus').waitFor();
+  }
+  await page.getByRole('alert').filter({ hasText: 'Context size, in tokens: enter a whole number' }).waitFor();
+
+  await other.getByLabel('Answer length').fill('200');
+  await other.keyboard.press('Escape');
+  await other.getByRole('dialog').waitFor({ state: 'detached' });
+  await page.getByLabel('Context size').fill('8000');
+  await press(page, 'Done');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+
+  const { values } = await server.get('/api/model/limits');
+  assert.deepEqual([values.contextTokensMax, values.replyTokensMax, values.callsPerDayMax], [8_000, 200, 300]);
+  assert.deepEqual([...page.faults, ...other.faults], []);
+});
+
+test('a typed key and its address are gone once the sheet has closed', async (t) => {
+  const server = await start(t, ['friends']);
+  const page = await visit(browser, `${server.url}/ops`);
+  const fields = [page.getByLabel('Your key from Google'), page.getByLabel('Address'), page.getByLabel('API key')];
+  await offer(page).click();
+  await page.getByText('Another provider or model').click();
+  await page.getByLabel('Provider', { exact: true }).selectOption('OpenAI');
+  for (const field of fields) await field.fill(KEY);
+
+  await page.keyboard.press('Escape');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await offer(page).click();
+  await page.getByText('Another provider or model').click();
+
+  for (const field of fields) assert.equal(await field.inputValue(), '');
 });
 
 test('a long chat is imported only after its summaries are priced, and can do without them', async (t) => {

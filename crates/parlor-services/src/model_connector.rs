@@ -216,9 +216,12 @@ pub trait ModelConnector: Send + Sync {
     /// restarts. The worlds' own life becomes scripted.
     async fn connect(&self, access: &ProviderAccess, model: &str) -> Result<(), ConnectError>;
 
-    /// Replaces the limits that the settings don't fix, from the next call on. They persist across restarts and changes of
-    /// the model.
-    async fn set_limits(&self, limits: ModelLimits) -> Result<(), ConnectError>;
+    /// Changes the limits that the settings don't fix, from the next call on. They persist across restarts and changes of
+    /// the model. `change` gets the limits in force, and no other change comes in between.
+    async fn change_limits(
+        &self,
+        change: &(dyn Fn(ModelLimits) -> ModelLimits + Sync),
+    ) -> Result<(), ConnectError>;
 
     /// Asks the provider for its list of models, unless an embedding model is in use.
     async fn meaning_recall(&self) -> MeaningRecall;

@@ -183,6 +183,21 @@ async fn limits_set_on_the_page_apply_at_once_and_persist_unless_a_setting_overr
 }
 
 #[tokio::test]
+async fn a_patch_changes_only_the_limits_that_it_names() {
+    let chat = with_large_model("", |world| world).await;
+    let limits = json!({"replyTokensMax": 77, "callsPerDayMax": 5});
+    set_limits(&chat.api, limits).await.expect(200);
+
+    let changes = json!({"replyTokensMax": null, "tokensPerDayMax": 9_000});
+    let patched = send(&chat.api, Method::PATCH, "/api/model/limits", changes).await;
+
+    let values = &patched.expect(200)["values"];
+    assert_eq!(values["replyTokensMax"], Value::Null);
+    assert_eq!(values["callsPerDayMax"], 5);
+    assert_eq!(values["tokensPerDayMax"], 9_000);
+}
+
+#[tokio::test]
 async fn the_estimate_of_an_answer_follows_the_limits_and_the_published_prices() {
     let chat = with_large_model("", |world| world).await;
     let ask = async || {

@@ -11,9 +11,10 @@ interface TypedText {
   earlier: string[];
 }
 
-const FIELDS = 'textarea:not([readonly]), input:is(:not([type]), [type=text], [type=url], [type=password]):not([readonly], [autocomplete$=-password])';
+/** A key or a password is never kept. Nor is anything in a form with `autocomplete="off"`, such as the address that a key is sent to. */
+const FIELDS = ':is(textarea, input:is(:not([type]), [type=text], [type=url])):not([readonly], form[autocomplete=off] *)';
 
-/** By the sheet's address and title. It is only in memory, because it may be a provider's key. */
+/** By the sheet's address and title. */
 const kept = perVisitor(() => new Map<string, TypedText[]>());
 
 const labelOf = (field: TextField): string => field.ariaLabel ?? field.labels?.[0]?.textContent ?? field.placeholder;

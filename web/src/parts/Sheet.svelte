@@ -8,11 +8,13 @@
   interface Props {
     title: string;
     about: string;
+    /** Asked before the button, Escape or a click outside closes it. Back always closes it. */
+    mayClose?: () => Promise<boolean>;
     onclose: () => void;
     head?: Snippet;
     children: Snippet;
   }
-  let { title, about, onclose, head, children }: Props = $props();
+  let { title, about, mayClose, onclose, head, children }: Props = $props();
 
   const typed = new TypedTexts(untrack(() => title));
   let isRestored = $state(false);
@@ -22,10 +24,14 @@
     onclose();
   }
 
+  async function dismiss(): Promise<void> {
+    if (mayClose === undefined || (await mayClose())) close();
+  }
+
   onMount(() => router.addSheet(close));
 </script>
 
-<Dialog.Root open onOpenChange={(open) => !open && close()}>
+<Dialog.Root bind:open={() => true, dismiss}>
   <Dialog.Portal>
     <Dialog.Overlay class="sheet-overlay" />
     <Dialog.Content class="sheet" preventScroll={false}>

@@ -169,6 +169,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(model::discover_models))
         .routes(routes!(model::list_provider_models))
         .routes(routes!(model_limits::model_limits, model_limits::change_model_limits))
+        .routes(routes!(model_limits::change_some_model_limits))
         .routes(routes!(model_recall::meaning_recall, model_recall::switch_meaning_recall))
         .routes(routes!(model_limits::estimate_answer))
         .routes(routes!(own_life::switch_own_life))

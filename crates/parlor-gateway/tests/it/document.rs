@@ -369,6 +369,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /start-convo-bro",
             "GET /states",
             "PATCH /api/characters/id/{id}",
+            "PATCH /api/model/limits",
             "PATCH /api/worlds/{world}",
             "PATCH /api/worlds/{world}/players/{player}/values",
             "PATCH /me",

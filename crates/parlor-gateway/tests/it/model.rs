@@ -61,7 +61,10 @@ impl ModelConnector for House {
         Ok(())
     }
 
-    async fn set_limits(&self, _: ModelLimits) -> Result<(), ConnectError> {
+    async fn change_limits(
+        &self,
+        _: &(dyn Fn(ModelLimits) -> ModelLimits + Sync),
+    ) -> Result<(), ConnectError> {
         Ok(())
     }
 

@@ -368,9 +368,16 @@ impl ModelConnector for LiveConnector {
         self.switch_model(Some(candidate)).await
     }
 
-    async fn set_limits(&self, limits: ModelLimits) -> Result<(), ConnectError> {
-        self.change_page_settings(|config| config.with_page_limits(limits))
-            .await?;
+    async fn change_limits(
+        &self,
+        change: &(dyn Fn(ModelLimits) -> ModelLimits + Sync),
+    ) -> Result<(), ConnectError> {
+        self.change_page_settings(|config| {
+            config.with_page_limits(change(config.settings.model_limits()))
+        })
+        .await?;
+
+        let limits = self.slot.current().config.settings.model_limits();
         tracing::info!(
             ?limits,
             "the operator changed the limits of the language model"

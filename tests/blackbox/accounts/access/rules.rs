@@ -184,6 +184,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /session", Public),
     ("GET /states", Look),
     ("PATCH /api/characters/id/{id}", Owner),
+    ("PATCH /api/model/limits", Operator),
     ("PATCH /api/worlds/{world}", Operate),
     ("PATCH /api/worlds/{world}/players/{player}/values", Game),
     ("PATCH /me", SignedIn),

@@ -8,7 +8,7 @@ export type ModelState = Schemas['ModelState'];
 export type FoundProvider = Schemas['FoundProvider'];
 export type ProviderRequest = Schemas['ProviderRequest'];
 export type ConnectRequest = Schemas['ConnectRequest'];
-export type LimitValues = Schemas['LimitValues'];
+export type LimitChanges = Schemas['LimitChanges'];
 export type LimitState = Schemas['LimitState'];
 export type RecallState = Schemas['RecallState'];
 export type AnswerEstimate = Schemas['AnswerEstimate'];
@@ -23,7 +23,7 @@ export const modelRequests = {
   switchRecall: (on: boolean) => ask(client.PUT('/api/model/recall', { body: { on } })),
   switchOwnLife: (world: string, usesModel: boolean) => ask(client.PUT('/api/worlds/{world}/own-life', { params: { path: { world } }, body: { usesModel } })),
   limits: () => ask(client.GET('/api/model/limits')),
-  changeLimits: (body: LimitValues) => ask(client.PUT('/api/model/limits', { body })),
+  changeLimits: (body: LimitChanges) => ask(client.PATCH('/api/model/limits', { body })),
   estimate: () => ask(client.POST('/api/model/estimate', { body: { candidate: null } })),
   disconnect: () => ask(client.DELETE('/api/model')),
 };

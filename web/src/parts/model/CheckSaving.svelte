@@ -16,9 +16,7 @@
 
   async function switchOff(): Promise<void> {
     try {
-      // The other limits may have been changed since they were read.
-      const { values } = await modelRequests.limits();
-      await modelRequests.changeLimits({ ...values, checkEveryLine: false });
+      await modelRequests.changeLimits({ checkEveryLine: false });
       isSwitchedOff = true;
     } catch (error) {
       failure = reasonOf(error);

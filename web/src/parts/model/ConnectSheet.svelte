@@ -3,6 +3,7 @@
   import { names } from '../../lib/format';
   import { type AnswerEstimate, type ConnectRequest, type ModelState, modelRequests, reasonOf, sentence } from '../../lib/model/requests';
   import { worlds } from '../../lib/worlds.svelte';
+  import Confirm from '../Confirm.svelte';
   import Sheet from '../Sheet.svelte';
   import AnswerCost from './AnswerCost.svelte';
   import LimitsForm from './LimitsForm.svelte';
@@ -14,6 +15,8 @@
   let status = $state.raw<ModelState | null>(null);
   let failure = $state<string | null>(null);
   let isChoosing = $state(false);
+  let isDisconnecting = $state(false);
+  let limitsForm = $state<LimitsForm>();
   /** Counts the changes of the limits, after each of which the estimates are made again. */
   let limitChanges = $state(0);
   let parts = $state<HTMLElement>();
@@ -68,10 +71,11 @@
   }
 
   const connect = async (request: ConnectRequest): Promise<void> => show(await modelRequests.connect(request));
-  const disconnect = (): Promise<unknown> => modelRequests.disconnect().then(show, (error) => (failure = reasonOf(error)));
+  const disconnect = async (): Promise<void> => show(await modelRequests.disconnect());
+  const areLimitsSaved = async (): Promise<boolean> => (await limitsForm?.finish()) ?? true;
 </script>
 
-<Sheet title="Connect a model" about="It writes the answers for everybody on this server." {onclose}>
+<Sheet title="Connect a model" about="It writes the answers for everybody on this server." mayClose={areLimitsSaved} {onclose}>
   <div class="parts" tabindex="-1" bind:this={parts}>
     {#if status}
       {#if status.current && !offersChoice}
@@ -98,9 +102,9 @@
         {/if}
       {:else}
         <div class="ways">
-          <button type="button" class="button primary" onclick={onclose}>Done</button>
-          <button type="button" class="button" onclick={() => choose(true)}>Choose another</button>
-          {#if status.connected}<button type="button" class="button" onclick={disconnect}>Disconnect</button>{/if}
+          <button type="button" class="button primary" onclick={async () => (await areLimitsSaved()) && onclose()}>Done</button>
+          <button type="button" class="button" onclick={async () => (await areLimitsSaved()) && choose(true)}>Choose another</button>
+          {#if status.connected}<button type="button" class="button" onclick={() => (isDisconnecting = true)}>Disconnect</button>{/if}
         </div>
       {/if}
 
@@ -114,7 +118,7 @@
         {/if}
         <!-- Connecting a model may switch something on. -->
         {#key status}
-          <LimitsForm model={status.current?.model ?? null} ignoresTemperature={estimate?.ignoresTemperature === true} onsaved={limitsSaved} />
+          <LimitsForm bind:this={limitsForm} model={status.current?.model ?? null} ignoresTemperature={estimate?.ignoresTemperature === true} onsaved={limitsSaved} />
         {/key}
       {/if}
     {:else if !failure}
@@ -123,6 +127,17 @@
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   </div>
 </Sheet>
+
+{#if isDisconnecting}
+  <Confirm
+    title="Disconnect {status?.current?.model ?? 'the model'}?"
+    text="Characters stop using it, for everybody on this server.{status?.keepsKey ? ' Its key is deleted, and no backup has a copy.' : ''}"
+    verb="Disconnect"
+    drop={disconnect}
+    describeFailure={reasonOf}
+    onclose={() => (isDisconnecting = false)}
+  />
+{/if}
 
 <style>
   .parts {

@@ -37,7 +37,7 @@
     {#if variable}
       <p>Use {status.usualGeminiModel} with the key in {variable}.</p>
     {:else}
-      <input class="field" type="password" autocomplete="off" required aria-label="Your key from Google" placeholder="Your key" bind:value={key} />
+      <input class="field" type="password" autocomplete="new-password" required aria-label="Your key from Google" placeholder="Your key" bind:value={key} />
     {/if}
     <button type="submit" class="button primary">{isConnecting ? 'Connecting …' : 'Connect'}<span class="hidden-text">&nbsp;Gemini</span></button>
   </div>

@@ -1,6 +1,7 @@
 <script lang="ts">
+  import { tick } from 'svelte';
   import { decimalOf, wholeNumberOf } from '../../lib/model/limits';
-  import { type LimitState, type LimitValues, modelRequests, reasonOf } from '../../lib/model/requests';
+  import { type LimitChanges, type LimitState, modelRequests, reasonOf } from '../../lib/model/requests';
   import DangerCheck from './DangerCheck.svelte';
   import MeaningRecall from './MeaningRecall.svelte';
 
@@ -16,67 +17,90 @@
     { name: 'temperature', setting: 'llm_temperature', label: 'Temperature', usual: 'The model’s own', min: 0, max: 2, read: decimalOf },
   ] as const;
 
+  type Field = (typeof FIELDS)[number];
+
   let limits = $state.raw<LimitState | null>(null);
   const texts = $state<Record<string, string>>({});
+  /** The text that each field had when it last agreed with the server. Only the fields that differ from it are sent. */
+  const savedTexts: Record<string, string> = {};
+  let mistakes = $state.raw<Field[]>([]);
   let outcome = $state('');
   let failure = $state<string | null>(null);
+  let form = $state<HTMLFormElement>();
   /** Requests are sent one after the other, so that the latest values win. */
-  let saving = Promise.resolve();
+  let saving = Promise.resolve(true);
 
+  const isChanged = ({ name }: Field): boolean => texts[name] !== savedTexts[name];
+
+  /** Shows the server's values, except in the fields that hold something unsaved. */
   function show(found: LimitState): void {
-    for (const { name } of FIELDS) texts[name] = String(found.values[name] ?? '');
+    for (const field of FIELDS) {
+      const text = String(found.values[field.name] ?? '');
+      if (!isChanged(field)) texts[field.name] = text;
+      savedTexts[field.name] = text;
+    }
     limits = found;
   }
 
   modelRequests.limits().then(show, (error) => (failure = reasonOf(error)));
 
-  /** Returns the values of the fields, or else a sentence about the first one that is wrong. */
-  function typedValues(): LimitValues | string {
-    const values: LimitValues = { checkEveryLine: limits?.values.checkEveryLine ?? null };
-    for (const { name, label, min, max, read } of FIELDS) {
-      const text = texts[name]?.trim() ?? '';
-      const value = text === '' ? null : read(text);
-      if (value !== null && !(value >= min && value <= max)) {
-        const kind = read === wholeNumberOf ? 'a whole number' : 'a number';
-        return `${label}: enter ${kind} from ${min.toLocaleString('en')} to ${max.toLocaleString('en')}. The limits were not saved.`;
-      }
-      values[name] = value;
-    }
-    return values;
+  /** Null for an empty field, and NaN for anything that the field doesn't take. */
+  function typedValue({ name, min, max, read }: Field): number | null {
+    const text = texts[name]?.trim() ?? '';
+    if (text === '') return null;
+    const value = read(text);
+    return value >= min && value <= max ? value : NaN;
   }
 
-  async function send(): Promise<void> {
-    const values = typedValues();
-    outcome = '';
-    failure = typeof values === 'string' ? values : null;
-    if (typeof values === 'string') return;
+  function describeMistake({ label, min, max, read }: Field): string {
+    const kind = read === wholeNumberOf ? 'a whole number' : 'a number';
+    return `${label}: enter ${kind} from ${min.toLocaleString('en')} to ${max.toLocaleString('en')}. This limit was not saved.`;
+  }
+
+  /** A mistake in one field doesn't keep the others from being saved. Returns whether all are. */
+  async function send(): Promise<boolean> {
+    const changed = FIELDS.filter(isChanged);
+    mistakes = changed.filter((field) => Number.isNaN(typedValue(field)));
+    const valid = changed.filter((field) => !mistakes.includes(field));
+    failure = null;
+    if (valid.length === 0) return mistakes.length === 0;
+
+    const sentTexts = { ...texts };
+    const changes: LimitChanges = Object.fromEntries(valid.map((field) => [field.name, typedValue(field)]));
     try {
-      limits = await modelRequests.changeLimits(values);
-      outcome = 'Saved. The limits apply from the next answer on.';
+      const found = await modelRequests.changeLimits(changes);
+      for (const { name } of valid) savedTexts[name] = sentTexts[name] ?? '';
+      show(found);
+      outcome = mistakes.length === 0 ? 'Saved. The limits apply from the next answer on.' : 'The other limits are saved.';
       onsaved();
+      return mistakes.length === 0;
     } catch (error) {
       failure = reasonOf(error);
+      return false;
     }
   }
 
-  function save(event: Event): void {
-    event.preventDefault();
+  function save(event?: Event): void {
+    event?.preventDefault();
     saving = saving.then(send);
   }
 
-  function saveCheck(checkEveryLine: boolean): Promise<void> {
-    const saved = saving.then(async () => {
-      limits = await modelRequests.changeLimits({ ...limits?.values, checkEveryLine });
-    });
-    // The switch shows the failure.
-    saving = saved.catch(() => undefined);
-    return saved;
+  /** Saves what is still unsaved. If something can't be saved, it shows why and returns false. */
+  export async function finish(): Promise<boolean> {
+    save();
+    if (await saving) return true;
+    await tick();
+    form?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus();
+    form?.querySelector('[role=alert]')?.scrollIntoView({ block: 'nearest' });
+    return false;
   }
+
+  const saveCheck = async (checkEveryLine: boolean): Promise<unknown> => (limits = await modelRequests.changeLimits({ checkEveryLine }));
 </script>
 
 {#if limits && model !== null}<MeaningRecall canChange={limits.canChange} />{/if}
 {#if limits}<DangerCheck {limits} {model} save={saveCheck} />{/if}
-<form aria-labelledby="model-limits" onsubmit={save} onchange={save} oninput={() => (outcome = '')}>
+<form aria-labelledby="model-limits" onsubmit={save} onchange={save} oninput={() => (outcome = '')} bind:this={form}>
   <h3 id="model-limits">Size and cost</h3>
   {#if limits}
     <div class="fields">
@@ -85,7 +109,7 @@
         {const isIgnored = $derived(name === 'temperature' && ignoresTemperature)}
         <div>
           <label class="label" for="limit-{name}">{label}</label>
-          <input id="limit-{name}" class="field" inputmode={read === wholeNumberOf ? 'numeric' : 'decimal'} autocomplete="off" placeholder={usual} disabled={source !== undefined || !limits.canChange} aria-describedby={source || isIgnored ? `limit-${name}-hint` : undefined} bind:value={texts[name]} />
+          <input id="limit-{name}" class="field" inputmode={read === wholeNumberOf ? 'numeric' : 'decimal'} autocomplete="off" placeholder={usual} disabled={source !== undefined || !limits.canChange} aria-invalid={mistakes.some((field) => field.name === name)} aria-describedby={source || isIgnored ? `limit-${name}-hint` : undefined} bind:value={texts[name]} />
           <div id="limit-{name}-hint">
             {#if isIgnored}<p class="hint">{model} ignores the temperature.</p>{/if}
             {#if source}<p class="soft hint">Set by {source}, so change it there.</p>{/if}
@@ -93,6 +117,7 @@
         </div>
       {/each}
     </div>
+    {#each mistakes as field (field.name)}<p class="failure" role="alert">{describeMistake(field)}</p>{/each}
     <p class="soft hint">
       An empty field has the default. If you enter a context size, memories may fill all of it, even in a new talk.
       The daily limits are for all worlds together, from midnight UTC. Summaries may use an extra tenth, and embeddings

@@ -110,7 +110,7 @@
   }
 </script>
 
-<form aria-label="Another provider or model" onsubmit={submit} bind:this={form}>
+<form aria-label="Another provider or model" autocomplete="off" onsubmit={submit} bind:this={form}>
   <div>
     <label class="label" for="model-provider">Provider</label>
     <select id="model-provider" class="field" bind:value={provider} onchange={startOver}>
@@ -126,7 +126,7 @@
   {:else}
     <div>
       <label class="label" for="model-key">API key</label>
-      <input id="model-key" class="field" type="password" autocomplete="off" aria-describedby="model-key-hint" placeholder={isKeyKept ? 'The one you gave before' : usesDefaultAddress || provider.title === 'OpenRouter' ? '' : 'Only if it asks for one'} bind:value={key} />
+      <input id="model-key" class="field" type="password" autocomplete="new-password" aria-describedby="model-key-hint" placeholder={isKeyKept ? 'The one you gave before' : usesDefaultAddress || provider.title === 'OpenRouter' ? '' : 'Only if it asks for one'} bind:value={key} />
       <p id="model-key-hint" class="soft hint">Kept on the server in a private file, and never shown again.</p>
     </div>
   {/if}

@@ -11,7 +11,7 @@ use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
 use parlor_services::model_connector::ModelLimits;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use std::collections::BTreeMap;
 
 /// The server's limits for language models. Null, or leaving one out, selects its default. A world's own context size,
@@ -33,6 +33,71 @@ pub(crate) struct LimitValues {
     /// True: the model checks every line of a person for signs of danger, with one short call beside the answer. By
     /// default it checks only the lines that a phrase has matched.
     check_every_line: Option<bool>,
+}
+
+/// The limits to change, as in `LimitValues`. One that is left out stays as it is, and null selects its default.
+#[derive(Debug, Default, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+#[schema(example = json!({"callsPerDayMax": 500}))]
+pub(crate) struct LimitChanges {
+    /// The maximum number of tokens in a prompt.
+    #[schema(value_type = Option<u32>)]
+    context_tokens_max: LimitChange<u32>,
+    /// The maximum number of tokens in a reply.
+    #[schema(value_type = Option<u32>)]
+    reply_tokens_max: LimitChange<u32>,
+    /// 0 to 2.
+    #[schema(value_type = Option<f64>)]
+    temperature: LimitChange<f64>,
+    /// The maximum number of calls per day.
+    #[schema(value_type = Option<u64>)]
+    calls_per_day_max: LimitChange<u64>,
+    /// The maximum number of tokens per day.
+    #[schema(value_type = Option<u64>)]
+    tokens_per_day_max: LimitChange<u64>,
+    /// Whether the model checks every line for signs of danger.
+    #[schema(value_type = Option<bool>)]
+    check_every_line: LimitChange<bool>,
+}
+
+/// Tells a field that is left out from one that is null.
+#[derive(Debug, Default, Clone, Copy)]
+enum LimitChange<T> {
+    #[default]
+    Keep,
+    Set(Option<T>),
+}
+
+impl<T> LimitChange<T> {
+    fn applied_to(self, limit: Option<T>) -> Option<T> {
+        match self {
+            Self::Keep => limit,
+            Self::Set(changed) => changed,
+        }
+    }
+}
+
+impl<'de, T: Deserialize<'de>> Deserialize<'de> for LimitChange<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Option::deserialize(deserializer).map(Self::Set)
+    }
+}
+
+impl LimitChanges {
+    fn applied_to(&self, limits: ModelLimits) -> ModelLimits {
+        ModelLimits {
+            context_tokens_max: self
+                .context_tokens_max
+                .applied_to(limits.context_tokens_max),
+            reply_tokens_max: self.reply_tokens_max.applied_to(limits.reply_tokens_max),
+            temperature: self.temperature.applied_to(limits.temperature),
+            calls_per_day_max: self.calls_per_day_max.applied_to(limits.calls_per_day_max),
+            tokens_per_day_max: self
+                .tokens_per_day_max
+                .applied_to(limits.tokens_per_day_max),
+            check_every_line: self.check_every_line.applied_to(limits.check_every_line),
+        }
+    }
 }
 
 /// The limits in force, and which of them can be changed.
@@ -110,7 +175,28 @@ pub(crate) async fn change_model_limits(
         tokens_per_day_max: values.tokens_per_day_max,
         check_every_line: values.check_every_line,
     };
-    app.models.set_limits(limits).await?;
+    app.models.change_limits(&|_| limits).await?;
+    Ok(current_limit_state(&app))
+}
+
+/// Change some of the model's limits
+///
+/// Those that are left out stay as they are.
+#[operation(patch, path = "/api/model/limits", tag = "operation",
+    request_body = LimitChanges,
+    responses(
+        (status = 200, body = LimitState, description = "They are in force."),
+        (status = 409, description = "`not_saved`"),
+        ConnectErrors, OperatorErrors,
+    ))]
+pub(crate) async fn change_some_model_limits(
+    _: Operator,
+    State(app): State<AppState>,
+    JsonBody(changes): JsonBody<LimitChanges>,
+) -> Result<Json<LimitState>, Problem> {
+    app.models
+        .change_limits(&|limits| changes.applied_to(limits))
+        .await?;
     Ok(current_limit_state(&app))
 }
 
