@@ -223,8 +223,17 @@ test('a runaway is won back for coins, or it gets harder (CL-43, CL-47, CL-73 to
   const { name } = gone[0];
   const row = woods.getByRole('listitem').filter({ hasText: name }).first();
   await row.getByText('0 in 100 come back').waitFor();
+  const stale = await page.context().newPage();
+  await stale.goto(page.url());
+  const staleCall = (price) => stale.getByRole('button', { name: `Call ${name} for ${price} coins` }).first();
+  await staleCall(25).waitFor();
   await row.getByRole('button', { name: `Call ${name} for 25 coins` }).click();
   await woods.getByRole('status').getByText(`${name} listened to all of it`).waitFor();
+  // Another tab still shows the old price, and pays nothing.
+  await staleCall(25).click();
+  await stale.getByRole('alert').getByText('It costs 40 coins by now, so nothing was paid.').waitFor();
+  await staleCall(40).waitFor();
+  await stale.close();
   await page.getByText('45 coins', { exact: true }).waitFor();
   await row.getByText('100 in 100 come back').waitFor();
   await row.getByText('You tried once.').waitFor();

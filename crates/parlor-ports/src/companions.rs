@@ -112,6 +112,8 @@ pub struct Attempt {
     /// The attempt count that the caller saw; if it has changed since, nothing happens.
     pub attempts: u32,
     pub price: u32,
+    /// The price that the owner was shown, if known; if it is not `price`, nothing happens.
+    pub shown_price: Option<u32>,
     /// True if the companion comes back.
     pub succeeds: bool,
     /// The new difficulty if the attempt fails.
@@ -131,6 +133,8 @@ pub enum AttemptOutcome {
     Unknown,
     /// Another attempt came first; reload and try again.
     Stale,
+    /// The price is not the one that the owner was shown.
+    OtherPrice,
     /// They have only this many coins, which is less than the price.
     TooFewCoins(u64),
 }
@@ -290,6 +294,9 @@ impl Attempt {
         };
         if attempts != self.attempts {
             return AttemptOutcome::Stale;
+        }
+        if self.shown_price.is_some_and(|shown| shown != self.price) {
+            return AttemptOutcome::OtherPrice;
         }
         let Some(balance) = coins.checked_sub(self.price.into()) else {
             return AttemptOutcome::TooFewCoins(coins);

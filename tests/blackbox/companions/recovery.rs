@@ -85,9 +85,17 @@ async fn paid_once(town: Town) {
         404,
         "nobody else's"
     );
+    let cheaper = attempt(&marla, &format!("{first}?price=10"), None).await;
+    let refusal = cheaper.expect(409);
+    assert_eq!(
+        (&refusal["code"], &refusal["price"]),
+        (&json!("price_changed"), &json!(25))
+    );
     assert_eq!(coins(&marla).await, COINS);
     // Many at once, with one key: one attempt, one answer.
-    let attempts = (0..AT_ONCE).map(|_| attempt(&marla, first, Some("one")));
+    // The first one raises the price, which its repetitions don't notice.
+    let as_shown = format!("{first}?price=25");
+    let attempts = (0..AT_ONCE).map(|_| attempt(&marla, &as_shown, Some("one")));
     let answers = futures::future::join_all(attempts).await;
     for answer in &answers {
         assert_eq!(

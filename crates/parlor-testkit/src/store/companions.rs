@@ -619,6 +619,7 @@ pub(super) fn attempt(companion: Uuid, attempts: u32, succeeds: bool, key: &str)
         companion,
         attempts,
         price: 25,
+        shown_price: None,
         succeeds,
         difficulty: Difficulty::Hard,
         key: key.to_owned(),

@@ -122,7 +122,7 @@ export class Companions {
     this.conversations = this.conversations.map((one) => ({ ...one, readAt: one.readAt ?? at }));
   }
 
-  /** Tries to win back a runaway; fails with a {@link Refusal} if the attempt could not be made. */
+  /** Tries to win back a runaway at the price that it shows; fails with a {@link Refusal} if the attempt could not be made. */
   async recover(runaway: Runaway): Promise<Recovered> {
     const creatureId = runaway.creatureId;
     const key = this.#keys.get(creatureId) ?? uuid();
@@ -130,7 +130,7 @@ export class Companions {
     try {
       const made = await ask(
         client.POST('/api/chatroom/recover/{creatureId}', {
-          params: { path: { creatureId }, header: { 'Idempotency-Key': key }, query: this.#query },
+          params: { path: { creatureId }, header: { 'Idempotency-Key': key }, query: { ...this.#query, price: runaway.price } },
         }),
       );
       this.#keys.delete(creatureId);
@@ -139,7 +139,11 @@ export class Companions {
       return made;
     } catch (error) {
       // Keep the key only if the attempt may have gone through.
-      if (error instanceof Refusal && error.status !== 0 && error.status < 500) this.#keys.delete(creatureId);
+      if (error instanceof Refusal && error.status !== 0 && error.status < 500) {
+        this.#keys.delete(creatureId);
+        // The price or the coins may have changed on another device.
+        await this.load();
+      }
       throw error;
     }
   }
@@ -169,8 +173,10 @@ export class Companions {
 
   /** Puts a companion into the team, or takes it out. */
   async toggleTeam(creature: Creature): Promise<void> {
+    // The request names the whole team, which may have changed on another device.
+    this.moods = await ask(client.GET('/api/chatroom/moods', { params: { query: this.#query } }));
     const others = this.team.filter(({ creatureId }) => creatureId !== creature.creatureId);
-    const members = others.length < this.team.length ? others : [...others, creature];
+    const members = creature.teamSlot === null ? [...others, creature] : others;
     this.moods = await ask(
       client.PUT('/api/chatroom/team', {
         params: { query: this.#query },

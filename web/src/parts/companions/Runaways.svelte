@@ -56,11 +56,12 @@
             {percent(runaway.odds)} in 100 come back
           </p>
         </div>
+        <!-- The second click of a double click would pay the next, higher price. -->
         <button
           type="button"
           class="button primary"
           disabled={busy !== null || coins < runaway.price}
-          onclick={() => recover(runaway)}
+          onclick={({ detail }) => detail <= 1 && recover(runaway)}
         >
           <Coins size={18} aria-hidden="true" />
           {busy === runaway.creatureId ? 'Calling …' : `Call ${runaway.name} for ${plural(runaway.price, 'coin')}`}

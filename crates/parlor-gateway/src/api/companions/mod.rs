@@ -46,6 +46,15 @@ pub(crate) struct WorldQuery {
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
+pub(crate) struct RecoverQuery {
+    /// Slug of the world. Defaults to the first world with companions.
+    world: Option<String>,
+    /// The price that you have shown to the person. If the attempt costs anything else by now, it is not made.
+    price: Option<u32>,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
 pub(crate) struct PageQuery {
     /// Slug of the world. Defaults to the first world with companions.
     world: Option<String>,
@@ -284,13 +293,13 @@ pub(crate) async fn runaways(
         ("Idempotency-Key" = Option<String>, Header,
             pattern = "^[!-~]{1,200}$",
             description = "1 to 200 visible ASCII characters of the caller's choice."),
-        WorldQuery,
+        RecoverQuery,
     ),
     responses(
         (status = 200, body = Recovered, description = "The outcome of the attempt."),
         (status = 400, description = "`invalid_path`, `invalid_idempotency_key`"),
         (status = 404, description = "`unknown_creature` (you have no such runaway)"),
-        (status = 409, description = "`changed_meanwhile` (another attempt was made at the same moment)"),
+        (status = 409, description = "`changed_meanwhile` (another attempt was made at the same moment), `price_changed`"),
         (status = 422, description = "`not_enough_coins`, `idempotency_key_reused`"),
         CompanionErrors,
     ))]
@@ -298,7 +307,7 @@ pub(crate) async fn recover(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<Uuid>,
-    Query(query): Query<WorldQuery>,
+    Query(query): Query<RecoverQuery>,
     headers: HeaderMap,
 ) -> Result<Json<Recovered>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
@@ -314,7 +323,10 @@ pub(crate) async fn recover(
         .find(|record| record.id == id);
 
     // A missing runaway is not an error yet, because a repeated request may name a companion who has since come back.
-    let attempt = roll_attempt(&app, &world, &person, id, record.as_ref(), key);
+    let attempt = Attempt {
+        shown_price: query.price,
+        ..roll_attempt(&app, &world, &person, id, record.as_ref(), key)
+    };
     match store.attempt(&attempt).await? {
         AttemptOutcome::Made(outcome) if outcome.companion != id => Err(Problem::refused(
             "idempotency_key_reused",
@@ -326,6 +338,11 @@ pub(crate) async fn recover(
             "changed_meanwhile",
             "another attempt was made at the same moment: check its outcome",
         )),
+        AttemptOutcome::OtherPrice => {
+            let price = attempt.price;
+            let detail = format!("it costs {price} coins by now, so nothing was paid");
+            Err(Problem::conflict("price_changed", detail).with("price", price))
+        }
         AttemptOutcome::TooFewCoins(coins) => {
             let detail = format!("it costs {} coins, and you have {coins}", attempt.price);
             Err(Problem::refused("not_enough_coins", detail)
@@ -359,6 +376,7 @@ fn roll_attempt(
         companion: id,
         attempts: record.map_or(0, |record| record.attempts),
         price: outcome.price,
+        shown_price: None,
         succeeds: outcome.succeeds,
         difficulty: outcome.difficulty,
         key,

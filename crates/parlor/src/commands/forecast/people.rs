@@ -97,6 +97,7 @@ impl<'a> SimulatedPeople<'a> {
                 companion: runaway.id,
                 attempts: runaway.attempts,
                 price: call.price,
+                shown_price: None,
                 succeeds: call.succeeds,
                 difficulty: call.difficulty,
                 key: format!("{} {}", runaway.id, now.timestamp()),
