@@ -1,6 +1,6 @@
 // Moving in from SillyTavern: one folder brings everything, and nothing else leaves the browser.
 import assert from 'node:assert/strict';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
@@ -103,5 +103,34 @@ test('a folder brings cards, lorebooks, chats and personas once, and a phone wri
   assert.equal(await box(page).inputValue(), '*I step aboard.*\nCast off.');
   await press(page, 'Say it');
   await until('an answer', async () => (await lines(page)).length === 4);
+  await page.context().close();
+});
+
+/** Drops these files and folders, as if they were selected together in a file manager. */
+async function drop(page, files) {
+  const session = await page.context().newCDPSession(page);
+  for (const type of ['dragEnter', 'dragOver', 'drop']) {
+    await session.send('Input.dispatchDragEvent', { type, x: 300, y: 300, data: { items: [], files, dragOperationsMask: 1 } });
+  }
+}
+
+test('the contents of a user’s folder arrive like the folder, and no selection of them sends settings or presets', async () => {
+  const page = await newcomer(browser, server);
+  await page.addInitScript(recordBodies);
+  await page.goto(`${server.url}/cards`);
+  await page.getByLabel('Import cards').waitFor({ state: 'attached' });
+  const user = join(server.folder, 'selected');
+  await cp(join(folder, 'data', 'default-user'), user, { recursive: true });
+  await mkdir(join(user, 'backups'));
+  await writeFile(join(user, 'backups', 'settings_1.json'), JSON.stringify(FILES['data/default-user/settings.json']));
+  await writeFile(join(user, 'Preset.json'), JSON.stringify({ name: 'Mine', description: 'Fast.', proxy_password: SECRET }));
+
+  await drop(page, ['backups', 'context', 'secrets.json', 'Preset.json'].map((name) => join(user, name)));
+  await page.getByText('Nothing new was imported.').waitFor();
+  await drop(page, (await readdir(user)).map((name) => join(user, name)));
+  await press(page, 'Import');
+  await page.getByText('Imported 2 characters, 1 chat, 1 group chat and 2 personas.').waitFor();
+
+  assert.doesNotMatch((await page.evaluate(() => window.sent)).join(), new RegExp(SECRET));
   await page.context().close();
 });

@@ -1,6 +1,7 @@
-// Requests about cards. Only the server reads and writes their files.
+// Requests about cards. The page recognises their files, and only the server reads and writes them.
 
 import { ask, client } from '../api/client';
+import { checkRecognised } from '../api/recognise';
 import type { components } from '../api/schema';
 import { checkSize, fileBody } from '../api/upload';
 
@@ -34,16 +35,19 @@ export const blankText = (): CardText => ({
 
 export async function uploadCard(file: File): Promise<CardContents> {
   checkSize(file, UPLOAD_MIB_MAX, SMALLER_CARD);
+  await checkRecognised(file);
   return await ask(client.POST('/api/characters/read-card', fileBody(file)));
 }
 
 export async function uploadLorebook(file: File): Promise<Schemas['LorebookContents']> {
   checkSize(file, UPLOAD_MIB_MAX, 'choose a smaller lorebook');
+  await checkRecognised(file);
   return await ask(client.POST('/api/characters/read-lorebook', fileBody(file)));
 }
 
 export async function addCard(file: File): Promise<Schemas['AddedCard']> {
   checkSize(file, UPLOAD_MIB_MAX, SMALLER_CARD);
+  await checkRecognised(file);
   return await ask(client.POST('/api/characters/add-card', fileBody(file)));
 }
 
@@ -51,6 +55,8 @@ export async function addCard(file: File): Promise<Schemas['AddedCard']> {
 export async function addCardOnce(file: File, lorebook?: File): Promise<Schemas['AddedCard']> {
   const body = lorebook ? new Blob([file, lorebook]) : file;
   checkSize(body, UPLOAD_MIB_MAX, SMALLER_CARD);
+  await checkRecognised(file);
+  if (lorebook) await checkRecognised(lorebook);
   const query = { once: true, ...(lorebook ? { lorebook_bytes: lorebook.size } : {}) };
   return await ask(client.POST('/api/characters/add-card', { params: { query }, ...fileBody(body) }));
 }

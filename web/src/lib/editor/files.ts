@@ -1,6 +1,8 @@
 // Files that are chosen in the browser. Those above the server's limits are refused here, because a browser may lose the
 // answer to an upload that was cut off.
 
+import { unrecognised } from '../api/recognise';
+
 const MIB = 2 ** 20;
 export const CARD_MIB_MAX = 32;
 export const CARDS_MAX = 100;
@@ -10,6 +12,7 @@ export const WORLD_MIB_MAX = 1024;
 export const PICTURE_MIB_MAX = 1;
 /** The longer side of a picture that had to be scaled down, in pixels. */
 const PICTURE_SIDE = 1024;
+const SVG_START_BYTES = 8_192;
 
 export const CARD_TYPES = '.png,.json,.charx,.yaml,.yml';
 
@@ -17,9 +20,8 @@ export function checkSize(file: File, mibMax: number): void {
   if (file.size > mibMax * MIB) throw new Error(`“${file.name}” has more than ${mibMax} MiB: choose a smaller file.`);
 }
 
-/** Checks the cards of a new world. */
+/** Checks the number and the total size of the cards of a new world. */
 export function checkCards(cards: readonly File[]): void {
-  for (const card of cards) checkSize(card, CARD_MIB_MAX);
   if (cards.length > CARDS_MAX || cards.reduce((sum, { size }) => sum + size, 0) > CARDS_MIB_MAX * MIB) {
     throw new Error(`A world begins with at most ${CARDS_MAX} cards of ${CARDS_MIB_MAX} MiB together: add the others in the editor.`);
   }
@@ -34,9 +36,12 @@ export function base64Of(file: Blob): Promise<string> {
   });
 }
 
-/** The picture itself if it is small enough and in a usual format, and otherwise a smaller copy. */
+/** The picture itself if it is small enough and in a usual format, and otherwise a smaller copy. Refuses any other file. */
 export async function fittedPicture(file: File): Promise<Blob> {
   const image = await createImageBitmap(file).catch(() => null);
+  // A browser makes no bitmap of an SVG.
+  if (image === null && !/^\s*(<[?!][^]*)?<svg[\s>]/.test(await file.slice(0, SVG_START_BYTES).text())) throw unrecognised('a picture');
+
   const fits = image === null || (Math.max(image.width, image.height) <= 2 * PICTURE_SIDE && /^(image\/(png|jpeg|webp))?$/.test(file.type));
   if (fits && file.size <= PICTURE_MIB_MAX * MIB) return file;
   if (image === null) throw new Error(`“${file.name}” has more than ${PICTURE_MIB_MAX} MiB and can’t be scaled down: choose a PNG, JPEG or WebP.`);

@@ -1,6 +1,7 @@
 // The editor's requests to the server.
 
 import { ask, client, describe, Refusal } from '../api/client';
+import { checkRecognised } from '../api/recognise';
 import type { components } from '../api/schema';
 import { fileBody } from '../api/upload';
 import type { Change } from './document';
@@ -69,6 +70,12 @@ async function archive(world: string): Promise<{ file: Blob; obstacle: string | 
   return { file, obstacle: (await request).response.headers.get('parlor-upload-obstacle') };
 }
 
+/** A picture comes from `fittedPicture`, and `character` is the slug of the one whom it shows. */
+async function attach(world: string, kind: AttachmentKind, file: Blob, character?: string) {
+  if (kind !== 'picture') await checkRecognised(file);
+  return ask(client.POST('/api/world-files/{world}/files', { params: { path: { world }, query: character ? { kind, character } : { kind } }, ...fileBody(file) }));
+}
+
 export const worldFiles = {
   list: () => ask(client.GET('/api/world-files')),
   schema: () => ask(client.GET('/api/world-schema')),
@@ -85,7 +92,5 @@ export const worldFiles = {
   readCard: (world: string, path: string) => ask(client.GET('/api/world-files/{world}/card', { params: { path: { world }, query: { path } } })),
   editCard: (world: string, path: string, body: Schemas['CardTextShape']) =>
     ask(client.POST('/api/world-files/{world}/card', { params: { path: { world }, query: { path } }, body })),
-  /** `character` is the slug of the one whom a picture shows. */
-  attach: (world: string, kind: AttachmentKind, file: Blob, character?: string) =>
-    ask(client.POST('/api/world-files/{world}/files', { params: { path: { world }, query: character ? { kind, character } : { kind } }, ...fileBody(file) })),
+  attach,
 };

@@ -22,7 +22,7 @@
       <div>
         <label class="label" for="tavern-user">Whose folder</label>
         <select id="tavern-user" class="field" bind:value={chosen}>
-          {#each folders as { path }, index (path)}<option value={index}>{path}</option>{/each}
+          {#each folders as { path }, index (path)}<option value={index}>{path || 'The files that you dropped'}</option>{/each}
         </select>
       </div>
     {/if}

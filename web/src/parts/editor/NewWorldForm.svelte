@@ -1,5 +1,6 @@
 <script lang="ts">
   import { untrack, onMount } from 'svelte';
+  import { checkRecognised, kindOf, unrecognised } from '../../lib/api/recognise';
   import { cardFileOf } from '../../lib/characters/card';
   import { drafts } from '../../lib/editor/drafting';
   import { base64Of, CARD_MIB_MAX, CARD_TYPES, CARDS_MAX, CARDS_MIB_MAX, checkCards, checkSize, WORLD_MIB_MAX } from '../../lib/editor/files';
@@ -59,27 +60,30 @@
     start = 'cards';
     isBusy = true;
     try {
-      for (const id of ids) addCard(await cardFileOf(id));
+      for (const id of ids) await addCard(await cardFileOf(id));
     } catch (error) {
       failure = sentence(error);
     }
     isBusy = false;
   }
 
-  function addCard(card: File): void {
+  async function addCard(card: File): Promise<void> {
+    checkSize(card, CARD_MIB_MAX);
+    await checkRecognised(card);
     const others = cards.filter(({ name, size }) => name !== card.name || size !== card.size);
     checkCards([...others, card]);
     cards = [...others, card];
     failure = null;
   }
 
-  function chooseUpload(file: File): void {
+  async function chooseUpload(file: File): Promise<void> {
     checkSize(file, WORLD_MIB_MAX);
+    if ((await kindOf(file)) !== 'world') throw unrecognised('a packed world (.world.zip) or a world file (.toml)');
     upload = file;
     failure = null;
   }
 
-  /** Files can be dropped anywhere. Their names say whether they are cards, a story or a world. */
+  /** Cards and worlds can be dropped anywhere. A story has to be chosen, because nothing tells it from any other text. */
   async function ondrop(event: DragEvent): Promise<void> {
     const files = [...(event.dataTransfer?.files ?? [])];
     if (files.length === 0) return;
@@ -87,12 +91,12 @@
 
     const failures: string[] = [];
     for (const file of files) {
-      start = /\.(zip|toml)$/i.test(file.name) ? 'upload' : /\.(txt|md)$/i.test(file.name) ? 'draft' : 'cards';
+      start = /\.(zip|toml)$/i.test(file.name) ? 'upload' : 'cards';
       try {
-        if (start === 'draft') await entry.chooseStory(file);
-        else (start === 'upload' ? chooseUpload : addCard)(file);
+        await (start === 'upload' ? chooseUpload : addCard)(file);
       } catch (error) {
-        failures.push(sentence(error));
+        const why = sentence(error);
+        failures.push(why.includes(file.name) ? why : `“${file.name}” was not added. ${why}`);
       }
     }
     failure = [...new Set(failures)].join('\n') || null;

@@ -3,7 +3,7 @@
 import type { PickedFile } from '../dropped';
 
 export interface TavernFolder {
-  /** The path of the user's folder, such as `data/default-user`. */
+  /** The path of the user's folder, such as `data/default-user`. It is empty if the folder's contents were dropped. */
   path: string;
   cards: PickedFile[];
   /** Each chat with the file name of its card, without the ending. */
@@ -28,11 +28,13 @@ export const stemOf = (path: string): string => keyOf(path.slice(path.lastIndexO
 /** The users' folders among these files, with that of the default user first. There is none in an ordinary folder of cards. */
 export function tavernFolders(files: readonly PickedFile[]): TavernFolder[] {
   const entries = new Map<string, Set<string>>();
+  const isOneFolder = new Set(files.map(({ path }) => path.split('/', 1)[0])).size === 1;
   for (const { path } of files) {
     const names = path.split('/');
-    // An update of SillyTavern leaves a copy of the old data in `backups`.
-    const depth = names.indexOf('backups', 1) === -1 ? names.length : names.indexOf('backups', 1);
-    for (let at = 1; at < depth; at += 1) {
+    // An update of SillyTavern leaves a copy of the old data in `backups`, which counts only if it is dropped by itself.
+    const backups = names.indexOf('backups', isOneFolder ? 1 : 0);
+    const depth = backups === -1 ? names.length : backups;
+    for (let at = 0; at < depth; at += 1) {
       const parent = names.slice(0, at).join('/');
       entries.set(parent, (entries.get(parent) ?? new Set<string>()).add(names[at] ?? ''));
     }
@@ -52,8 +54,9 @@ function isUserFolder(names: ReadonlySet<string>): boolean {
 function sortFiles(path: string, files: readonly PickedFile[]): TavernFolder {
   const folder: TavernFolder = { path, cards: [], chats: [], groups: [], groupChats: new Map(), lorebooks: new Map(), avatars: new Map(), settings: null, others: new Map() };
 
-  for (const picked of files.filter((one) => one.path.startsWith(`${path}/`))) {
-    const names = picked.path.slice(path.length + 1).split('/');
+  const prefix = path === '' ? '' : `${path}/`;
+  for (const picked of files.filter((one) => one.path.startsWith(prefix))) {
+    const names = picked.path.slice(prefix.length).split('/');
     const [top = '', second = ''] = names;
     const isIn = (wanted: string, depth: number, ending: RegExp): boolean => top === wanted && names.length === depth && ending.test(picked.path);
     if (names.some((name) => name.startsWith('._') || name === '.DS_Store')) continue;

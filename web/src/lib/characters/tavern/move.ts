@@ -111,7 +111,7 @@ export class TavernMove implements ImportPlan {
     try {
       if (picture && persona.picture === null) await personas().paint(persona.id, await fittedPicture(picture.file));
     } catch (error) {
-      if (error instanceof Refusal && error.status !== 422) throw error;
+      if (error instanceof Refusal && ![400, 422].includes(error.status)) throw error;
       notes.push(`Its picture is left out. ${sentence(error)}`);
     }
     await personas().load();

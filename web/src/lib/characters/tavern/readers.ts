@@ -1,5 +1,6 @@
 // Reads in the browser what ties SillyTavern's files together. The settings also hold addresses and passwords, so they are never sent.
 
+import { pngTexts } from '../../api/recognise';
 import { keyOf, stemOf } from './folder';
 
 export interface TavernPersona {
@@ -18,8 +19,6 @@ export interface TavernGroup {
   /** The authors' notes of its chats, which older versions kept here. */
   notes: Map<string, string>;
 }
-
-const PNG_SIGNATURE_BYTES = 8;
 
 const membersOf = (value: unknown): Record<string, unknown> => (typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {});
 const textOf = (value: unknown): string => (typeof value === 'string' || typeof value === 'number' ? String(value) : '');
@@ -70,18 +69,10 @@ export async function linkedLorebook(card: File): Promise<string> {
 
 /** The JSON in a PNG's text chunks. Version 3 of the card goes before version 2. */
 function cardInPng(png: ArrayBuffer): string {
-  const view = new DataView(png);
   const decoder = new TextDecoder();
-  const texts = new Map<string, string>();
+  const texts = new Map(pngTexts(png).flatMap(({ type, keyword, text }) => (type === 'tEXt' ? [[keyword, text]] : [])));
 
-  // A chunk has a length, a kind, its data and a checksum. All but the data have four bytes.
-  for (let at = PNG_SIGNATURE_BYTES; at + 12 <= png.byteLength; at += 12 + view.getUint32(at)) {
-    if (decoder.decode(new Uint8Array(png, at + 4, 4)) !== 'tEXt') continue;
-    const [keyword = '', base64 = ''] = decoder.decode(new Uint8Array(png, at + 8, view.getUint32(at))).split('\0');
-    texts.set(keyword.toLowerCase(), base64);
-  }
-
-  const binary = atob(texts.get('ccv3') ?? texts.get('chara') ?? '');
+  const binary = atob(decoder.decode(texts.get('ccv3') ?? texts.get('chara')));
   const bytes = new Uint8Array(binary.length);
   for (let at = 0; at < binary.length; at += 1) bytes[at] = binary.charCodeAt(at);
   return decoder.decode(bytes);
