@@ -9,7 +9,7 @@ import type { Frame } from './frames';
 import { gallery } from './gallery.svelte';
 import type { TalkLine, WireLine } from './lines';
 import { newRooms, rooms } from './rooms';
-import { sessions } from './sessions';
+import { type Session, sessions } from './sessions';
 import { Talk, type Unsent } from './talk.svelte';
 
 /** No session has this line, so asking for lines `after` it returns them all. */
@@ -23,9 +23,9 @@ export class ChatTalk extends Talk {
   /** What the server calls the character. */
   name = $state<string | null>(null);
 
-  /** A new talk is stored under its character until something is said, since no list shows a session without lines. */
+  /** A new talk is stored under its character until something is said or chosen, since no list shows it before that. */
   #isNew: boolean;
-  #details = $state.raw<Details | null>(null);
+  #details = $state.raw<Session | null>(null);
   /** The pending requests that create its session, and that turn it into a room. */
   #beginning: Promise<string> | null = null;
   #widening: Promise<unknown> | null = null;
@@ -82,7 +82,7 @@ export class ChatTalk extends Talk {
   }
 
   save(): void {
-    const [unsent, isBegun] = [this.toSave, this.lines.length > 0 || this.moved !== null];
+    const [unsent, isBegun] = [this.toSave, this.lines.length > 0 || this.#details?.prepared === true || this.moved !== null];
     if (this.#isNew) saveDraft(this.account, this.character, unsent && !isBegun ? { ...unsent, session: this.session } : null);
     if (isBegun) this.#isNew = false;
     if (!this.#isNew && this.session !== null) saveDraft(this.account, this.session, unsent);

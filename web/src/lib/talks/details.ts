@@ -4,7 +4,7 @@ import type { components } from '../api/schema';
 
 type Schemas = components['schemas'];
 
-export type Details = Pick<Schemas['SessionShape'], 'title' | 'greeting' | 'greeting_number' | 'note' | 'blank' | 'separate' | 'persona' | 'reply_length' | 'date' | 'story'>;
+export type Details = Pick<Schemas['SessionShape'], 'title' | 'greeting' | 'greeting_number' | 'greeting_edited' | 'note' | 'blank' | 'separate' | 'persona' | 'reply_length' | 'date' | 'story'>;
 /** Fields that are omitted stay unchanged. */
 export type DetailChanges = Schemas['TalkWish'];
 

@@ -33,7 +33,7 @@ export async function fetchNews(worlds: readonly World[]): Promise<News[]> {
 async function fetchCheckIns(): Promise<News[]> {
   const { items } = await ask(client.GET('/me/check-ins'));
   const written = items.slice(0, NEWS_MAX).map(async ({ character_id }): Promise<News[]> => {
-    const [session] = (await sessions.page(null, character_id)).items;
+    const session = (await sessions.page(null, character_id)).items.find(({ lines }) => lines > 0);
     if (!session) return [];
     const lines = await sessions.linesBefore(session.id, ORDER_MAX, 2);
     const last = lines.at(-1);

@@ -1,6 +1,7 @@
 // A signed-in person's requests about their talks for two.
 
 import { ask, client } from '../api/client';
+import { checkRecognised } from '../api/recognise';
 import type { components, paths } from '../api/schema';
 import { checkSize, fileBody } from '../api/upload';
 import type { DetailChanges } from './details';
@@ -15,8 +16,9 @@ const FILE_MIB_MAX = 32;
 
 const withId = (id: string) => ({ params: { path: { id } } });
 
-function chatBody(file: File): ReturnType<typeof fileBody> {
+async function chatBody(file: File): Promise<ReturnType<typeof fileBody>> {
   checkSize(file, FILE_MIB_MAX, 'split it into several files');
+  await checkRecognised(file);
   return fileBody(file);
 }
 
@@ -36,13 +38,13 @@ async function firstPage(isWanted: (session: Session) => boolean, cursor: string
 
 /** Makes a new chat with this character from an exported one. */
 async function importChat(character: string, file: File, choices: ImportChoices): Promise<components['schemas']['ImportedSession'] & { isNew: boolean }> {
-  const request = client.POST('/me/sessions/import', { params: { query: { character, ...choices } }, ...chatBody(file) });
+  const request = client.POST('/me/sessions/import', { params: { query: { character, ...choices } }, ...(await chatBody(file)) });
   return { ...(await ask(request)), isNew: (await request).response.status === 201 };
 }
 
 export const sessions = {
-  /** One page of sessions. Those without lines are not worth resuming. */
-  page: (cursor: string | null, character?: string) => firstPage(({ lines }) => lines > 0, cursor, character),
+  /** One page of sessions. Those in which nothing was said or chosen are not worth resuming. */
+  page: (cursor: string | null, character?: string) => firstPage(({ lines, prepared }) => lines > 0 || prepared === true, cursor, character),
   find: async (id: string, character: string) => (await firstPage((session) => session.id === id, null, character)).items[0] ?? null,
   begin: (body: components['schemas']['NewSession']) => ask(client.POST('/me/sessions', { body })),
   /** The latest lines before this order, oldest first. */
@@ -56,7 +58,7 @@ export const sessions = {
   change: (id: string, body: DetailChanges) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', withId(id))),
   estimateImport: async (character: string, file: File, separate: boolean) =>
-    await ask(client.POST('/me/sessions/import/estimate', { params: { query: { character, separate } }, ...chatBody(file) })),
+    await ask(client.POST('/me/sessions/import/estimate', { params: { query: { character, separate } }, ...(await chatBody(file)) })),
   import: importChat,
   /** Both of these turn the chat into a room with the same id. */
   invite: async (id: string) => keepLink(await ask(client.POST('/me/sessions/{id}/invite', withId(id)))),

@@ -6,6 +6,7 @@
   import { me } from '../../lib/me.svelte';
   import { type AnyTalk, type Company, greetingsOf } from '../../lib/talks/company';
   import { personas } from '../../lib/you/personas.svelte';
+  import Confirm from '../Confirm.svelte';
   import Line from './Line.svelte';
   import LineEditor from './LineEditor.svelte';
   import TalkFace from './TalkFace.svelte';
@@ -19,6 +20,8 @@
 
   let isBusy = $state(false);
   let isEditing = $state(false);
+  /** The greeting that would replace the owner's own text. */
+  let replacement = $state<number | null>(null);
   let editButton: HTMLButtonElement | undefined = $state();
 
   const { faces } = $derived(company);
@@ -65,7 +68,11 @@
   </Line>
 {/if}
 {#if numbers.length > 1 && !isEditing}
-  <li class="soft">Greeting <Versions of="greeting" count={numbers.length} {chosen} isHeld={isBusy} onchoose={choose} /></li>
+  <li class="soft">Greeting <Versions of="greeting" count={numbers.length} {chosen} isHeld={isBusy} onchoose={(at) => (talk.details?.greeting_edited ? (replacement = at) : choose(at))} /></li>
+{/if}
+{#if replacement !== null}
+  {const at = $derived(replacement)}
+  <Confirm title="Replace your greeting?" text="The text that you wrote is deleted, and one of the card’s takes its place." verb="Replace" drop={() => choose(at)} onclose={() => (replacement = null)} />
 {/if}
 
 <style>

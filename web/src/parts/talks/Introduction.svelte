@@ -24,7 +24,7 @@
   const isScripted = $derived(world?.model === null && withoutModel(talk, company).length === 0);
   const about = $derived((character ?? cast[0])?.about);
   const isCard = $derived(character !== null && (character.own || character.style === 'roleplay'));
-  const asksForStory = $derived(talk instanceof ChatTalk && talk.isFresh && !talk.isOnlyPlayed && isCard && talkList().latestWith(talk.character) !== undefined);
+  const asksForStory = $derived(talk instanceof ChatTalk && talk.isFresh && !talk.isOnlyPlayed && isCard && talkList().all.some((other) => other.kind === 'chat' && other.character === talk.character && other.id !== talk.session));
   const advice = $derived.by(() => {
     if (talk instanceof RoomTalk && talk.room?.joined_in) return 'They may pass on what you say aloud.';
     return isForTwo ? '' : 'Call somebody by name, and they answer.';

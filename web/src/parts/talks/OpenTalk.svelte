@@ -31,7 +31,7 @@
   }
   let { account, character, id, closed, onkeep }: Props = $props();
 
-  /** The list of talks is refetched once no line has arrived for this long. */
+  /** The list of talks is refetched once no line or option has changed for this long. */
   const SETTLE_MS = 400;
 
   let talk = $state.raw<AnyTalk | null>(null);
@@ -78,7 +78,7 @@
     if (talk?.state === 'ended') untrack(() => void worlds.refresh());
   });
   $effect(() => {
-    if (latest === undefined) return;
+    if (latest === undefined && !talk?.details) return;
     const timer = setTimeout(() => void talkList().load(), SETTLE_MS);
     return () => clearTimeout(timer);
   });

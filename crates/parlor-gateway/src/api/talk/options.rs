@@ -245,6 +245,10 @@ pub(crate) struct TalkOptionsShape {
     pub(crate) greeting: Option<String>,
     /// Which of the character's `greetings` that is.
     greeting_number: usize,
+    /// True if the owner has given the greeting a text of their own, which choosing another greeting deletes.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    greeting_edited: bool,
     /// The author's note; empty if there is none, and for everybody but the owner.
     note: String,
     /// `short`, `medium` or `long`; left out if no length of reply was chosen.
@@ -288,6 +292,7 @@ impl TalkOptionsShape {
                 .and_then(|world| world.greeting_in(talk))
                 .map(|(_, text)| text),
             greeting_number: options.greeting,
+            greeting_edited: is_owner && options.edited_greeting.is_some(),
             reply_length: options.reply_length,
             date: options.date().map(ToString::to_string),
             story: world.map_or(options.is_story == Some(true), |world| world.is_story(talk)),

@@ -9,7 +9,7 @@ use crate::ws::line::ExportedLine;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::session::character_id;
 use parlor_model::talks::talk::{PERSON_SEAT, Talk};
-use parlor_model::talks::talk_options::ReplyLength;
+use parlor_model::talks::talk_options::{ReplyLength, TalkOptions};
 use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, SpeakerRole};
 use parlor_services::worlds::Worlds;
@@ -52,6 +52,10 @@ pub(crate) struct SessionShape {
     status: ConversationStatus,
     /// Lines said.
     pub(crate) lines: u32,
+    /// True if it has no lines yet, but you have given it a title, a greeting, a note or another option.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    prepared: bool,
     created_at: DateTime<Utc>,
     /// When something was last said, or it was opened or closed.
     updated_at: DateTime<Utc>,
@@ -111,6 +115,7 @@ impl SessionShape {
                 ConversationStatus::Closed
             },
             lines: talk.state.lines,
+            prepared: talk.state.lines == 0 && has_choices(talk),
             created_at: talk.created_at,
             updated_at: talk.updated_at,
             ended_at,
@@ -126,6 +131,17 @@ impl SessionShape {
             SpeakerRole::Ai => self.character.as_deref().unwrap_or(&self.character_slug),
         }
     }
+}
+
+/// Whether its owner has chosen anything for it.
+fn has_choices(talk: &Talk) -> bool {
+    let options = &talk.state.options;
+    let untouched = TalkOptions {
+        kept_greeting: options.kept_greeting.clone(),
+        greeting_zone: options.greeting_zone.clone(),
+        ..TalkOptions::default()
+    };
+    *options != untouched || !talk.state.title.is_empty()
 }
 
 fn title_of(chat: &Talk) -> Option<String> {
