@@ -7,7 +7,7 @@ import { fileBody } from '../api/upload';
 import { me, perVisitor } from '../me.svelte';
 
 export type Persona = components['schemas']['PersonaShape'];
-type PersonaDraft = components['schemas']['PersonaDraft'];
+export type PersonaDraft = components['schemas']['PersonaDraft'];
 
 const withId = (id: string) => ({ params: { path: { id } } });
 

@@ -18,6 +18,8 @@
   });
 
   let summary = $derived(prompt.value?.summary ?? '');
+  /** An unchanged summary is not sent, because a newer one may have been written meanwhile. */
+  let savedSummary = $derived(prompt.value?.summary);
   let outcome = $state('');
 
   async function correct(event: SubmitEvent): Promise<void> {
@@ -25,7 +27,9 @@
     const params = { path: { id: idOf(talk) ?? '', line } };
     const path = talk instanceof ChatTalk ? '/me/sessions/{id}/messages/{line}/summary' : '/me/rooms/{id}/messages/{line}/summary';
     try {
-      await ask(client.PUT(path, { params, body: { text: summary } }));
+      const text = summary;
+      if (text !== savedSummary) await ask(client.PUT(path, { params, body: { text } }));
+      savedSummary = text;
       outcome = 'Saved. The story goes on from your summary.';
     } catch (error) {
       outcome = describeError(error);

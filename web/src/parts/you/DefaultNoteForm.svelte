@@ -7,6 +7,8 @@
   import { setDefaultNote } from '../../lib/you/account';
 
   let note = $state(untrack(() => me.account?.defaultNote ?? ''));
+  /** An unchanged note is not sent, because it may have been changed on another device. */
+  let savedNote = untrack(() => note);
   let isSaved = $state(false);
   let failure = $state<string | null>(null);
 
@@ -14,7 +16,9 @@
     event.preventDefault();
     failure = null;
     try {
-      await setDefaultNote(note);
+      const typed = note;
+      if (typed !== savedNote) await setDefaultNote(typed);
+      savedNote = typed;
       isSaved = true;
     } catch (error) {
       failure = describe(error);

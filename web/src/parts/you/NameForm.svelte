@@ -8,6 +8,8 @@
   let { account }: { account: Account } = $props();
 
   let name = $state(untrack(() => account.chosenName ?? ''));
+  /** An unchanged name is not sent, because it may have been changed on another device. */
+  let savedName = untrack(() => name);
   let busy = $state(false);
   let told = $state<string | null>(null);
   let failure = $state<string | null>(null);
@@ -17,9 +19,9 @@
     busy = true;
     told = failure = null;
     try {
-      await rename(name.trim());
+      if (name !== savedName) await rename(name.trim());
       const { chosenName } = me.account ?? account;
-      name = chosenName ?? '';
+      name = savedName = chosenName ?? '';
       told = chosenName === null ? 'They use no name now.' : `They call you ${chosenName} from the next talk on.`;
     } catch (error) {
       failure = describe(error);

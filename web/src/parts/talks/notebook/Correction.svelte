@@ -15,7 +15,8 @@
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
-    save(typed).then(onclose, (error: unknown) => (failure = describeError(error)));
+    if (typed === text) onclose();
+    else save(typed).then(onclose, (error: unknown) => (failure = describeError(error)));
   }
 </script>
 

@@ -2,7 +2,7 @@
   import { untrack } from 'svelte';
   import { describeError } from '../../../lib/api/plain';
   import { lengthLimit } from '../../../lib/length-limit';
-  import { type Persona, personas } from '../../../lib/you/personas.svelte';
+  import { type Persona, type PersonaDraft, personas } from '../../../lib/you/personas.svelte';
   import TextField from '../../characters/card/TextField.svelte';
   import PictureField from '../PictureField.svelte';
 
@@ -20,6 +20,8 @@
   let picture = $state.raw<Blob | null>(null);
   let stored = $state(before?.picture ?? null);
   let isDefault = $state(before?.is_default ?? false);
+  /** What the server is known to have. Only the fields that differ from it are sent. */
+  let saved: PersonaDraft = before ? { name: before.name, description: before.description, is_default: before.is_default } : {};
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
 
@@ -30,7 +32,10 @@
     failure = null;
     let isSaved = false;
     try {
-      ({ id } = await personas().save(id, { name, description, is_default: isDefault }));
+      const fields = { name, description, is_default: isDefault };
+      const changes = Object.entries(fields).filter(([field, value]) => value !== saved[field as keyof PersonaDraft]);
+      ({ id } = await personas().save(id, Object.fromEntries(changes)));
+      saved = fields;
       isSaved = true;
       if (picture !== null || (stored === null && before?.picture)) await personas().paint(id, picture);
       onsaved(id);
