@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { answered, inTalk, lines, newcomer, press, say, UNHURRIED } from './guest.mjs';
+import { agree, answered, inTalk, lines, newcomer, PASSWORD, press, say, signIn, UNHURRIED } from './guest.mjs';
 import { drawn, faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
 
 /** Presses a button, and the one with the same label in the dialog that it opens. */
@@ -142,6 +142,41 @@ test('a guest on the same machine finds every secret by clicks, saves, types an 
   await press(page, 'Cora Harrow Question');
   await ask('anything odd');
   await page.getByText('1 note,').waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test('every save is listed with what it holds, also that of a guest who has signed in, and none is replaced unasked', async (t) => {
+  const server = await Server.start(['mystery'], ['--no-start'], { ...QUIET, ...UNHURRIED });
+  t.after(() => server.end());
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  const member = await newcomer(browser, server, { viewport: { width: 1440, height: 900 } });
+  await member.goto(server.url);
+  await press(member, 'Save');
+  await member.getByText('0 lines, saved').waitFor();
+
+  const page = await visit(browser, server.url, { viewport: { width: 1440, height: 900 } });
+  const saves = page.getByRole('list', { name: 'Your saves' }).getByRole('listitem');
+  await press(page, 'Cora Harrow Question');
+  await say(page, 'Where were you last night?');
+  await answered(page, 1);
+  await press(page, 'Save');
+  await saves.getByText('2 lines, saved').waitFor();
+  await page.goto(`${server.url}/you`);
+  await press(page, 'Sign in');
+  await signIn(page, member.username, PASSWORD);
+  await page.getByRole('button', { name: 'Sign out', exact: true }).waitFor();
+
+  await page.goto(server.url);
+  await saves.filter({ hasText: 'notebook (guest): 2 lines' }).waitFor();
+  assert.deepEqual(await faultsOf(page, 'case-saves'), []);
+  await press(page, 'Save');
+  await page.getByRole('alertdialog', { name: 'Replace your save?' }).getByText('It has 0 lines').waitFor();
+  await agree(page, 'Cancel');
+  await saves.filter({ hasText: 'notebook: 0 lines' }).waitFor();
+  await press(page, 'Save');
+  await agree(page, 'Replace');
+  await saves.filter({ hasText: 'notebook: 2 lines' }).waitFor();
   assert.deepEqual(page.faults, []);
 });
 

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { answered, doWithLast, newcomer, press, say, sitDown } from './guest.mjs';
+import { agree, answered, doWithLast, fromMenu, lines, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server } from './support.mjs';
 
 const TAVERN = await readFile(new URL('../../examples/game/tavern.toml', import.meta.url), 'utf8');
@@ -33,16 +33,27 @@ async function buyAnAle(t, world) {
   return { page, shows };
 }
 
-test('the page follows the values when a sale is deleted, and says that a branch does not rewind them', async (t) => {
+test('the page follows the values when a sale is deleted, and offers saves in place of branches', async (t) => {
   const { page, shows } = await buyAnAle(t, TAVERN.replace('players_only_play = true', 'access = "session"'));
 
-  await doWithLast(page, 'Branch off here');
-  await page.getByText('Your values won’t rewind.').waitFor();
-  await press(page, 'Cancel');
+  await doWithLast(page, 'Save or load');
+  await press(page, 'Save');
+  await page.getByRole('list', { name: 'Your saves' }).getByText('2 lines, saved').waitFor();
+  assert.deepEqual(await faultsOf(page, 'values-saves'), []);
+  await press(page, 'Close');
+  assert.equal(await page.getByRole('button', { name: 'Branch off here' }).count(), 0);
 
   await press(page, 'Delete this line');
-  await press(page, 'Delete');
+  await agree(page, 'Delete');
   await shows('coins 6');
+
+  await fromMenu(page, 'Save or load');
+  await press(page, 'Load');
+  await agree(page, 'Load');
+  await shows('coins 5');
+  await answered(page, 1);
+  assert.equal((await lines(page)).length, 2);
+  assert.deepEqual(page.faults, []);
 });
 
 test('where players only play, the page offers nothing that edits', async (t) => {

@@ -41,5 +41,6 @@ it('error messages for visitors mention no setting, route or command', () => {
   const told = (status: number, detail: string): string => describeError(new Refusal('any', status, detail));
   expect(told(401, 'the world is for signed-in people (access = "session")')).toBe('Sign in to see this.');
   expect(told(409, 'nobody is there: parlor run bot')).toBe('That is not possible here.');
+  expect(told(409, 'it stays: load a save, or use "may_edit"')).toBe('It stays: load a save.');
   expect(told(422, 'nobody talks with themselves')).toBe('Nobody talks with themselves.');
 });

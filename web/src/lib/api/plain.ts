@@ -16,8 +16,9 @@ function byStatus(status: number): string {
 export function describeError(error: unknown): string {
   if (!(error instanceof Refusal)) return 'Something went wrong.';
   const { status, message } = error;
-  if (status >= 500 || FOR_OPERATORS.test(message)) return byStatus(status);
-  return asSentences(message);
+  // A visitor's remedy may be followed by one for operators.
+  const forVisitors = [message, message.split(', or ', 1)[0] ?? ''].find((words) => !FOR_OPERATORS.test(words));
+  return status >= 500 || forVisitors === undefined ? byStatus(status) : asSentences(forVisitors);
 }
 
 /** A message of the server, with a capital at the start of each paragraph and a full stop at its end. */

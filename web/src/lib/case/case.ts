@@ -4,7 +4,6 @@ import { ask, client, type World } from '../api/client';
 import type { components } from '../api/schema';
 import { me } from '../me.svelte';
 import { to } from '../route';
-import { talkList } from '../talks/list.svelte';
 import { rooms } from '../talks/rooms';
 
 export type Case = components['schemas']['CaseShape'];
@@ -12,10 +11,6 @@ export type Note = Case['facts'][number];
 export type Verdict = NonNullable<Case['verdict']>;
 
 const inWorld = ({ name }: World) => ({ params: { path: { world: name } } });
-
-/** The page has one save for each world. */
-const SAVE = 'notebook';
-const atSave = ({ name }: World) => ({ params: { path: { world: name, name: SAVE } } });
 
 /** `talk` is the id of the talk that the topics are for. */
 export function readCase(world: World, talk: string | null = null): Promise<Case> {
@@ -36,23 +31,4 @@ export async function gather(world: World, suspects: string[]): Promise<string> 
   if (me.account === null && world.guests) await me.beGuest();
   const known = (await ownRooms(world)).find(({ members }) => members.length > suspects.length);
   return to.room((known ?? (await rooms.create({ world: world.name, characters: suspects, title: 'All the suspects' }))).id);
-}
-
-export async function startOver(world: World): Promise<void> {
-  await ask(client.DELETE('/me/playthroughs/{world}', inWorld(world)));
-  void talkList().load();
-}
-
-export async function hasSave(world: World): Promise<boolean> {
-  const { saves } = await ask(client.GET('/me/playthroughs/{world}', inWorld(world)));
-  return saves.some(({ name }) => name === SAVE);
-}
-
-export async function saveCase(world: World): Promise<void> {
-  await ask(client.PUT('/me/playthroughs/{world}/saves/{name}', { ...atSave(world), body: {} }));
-}
-
-export async function loadCase(world: World): Promise<void> {
-  await ask(client.POST('/me/playthroughs/{world}/saves/{name}/load', atSave(world)));
-  void talkList().load();
 }

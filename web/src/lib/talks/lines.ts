@@ -28,6 +28,8 @@ export interface TalkLine {
   isTruncated: boolean;
   /** A script wrote it without understanding the line that it answers. */
   isUnmatched: boolean;
+  /** The character took an action with it. */
+  hasAction: boolean;
   /** The character tried an action with it that was refused. */
   hasRefusedAction: boolean;
   /** Its prompt lacked a part of the story. */
@@ -55,6 +57,7 @@ export interface WireLine {
   fallback?: boolean;
   truncated?: boolean;
   unmatched?: boolean;
+  actions?: readonly unknown[];
   refused?: boolean;
   gap?: boolean;
   narration?: boolean;
@@ -83,6 +86,7 @@ export function lineOf(wire: WireLine): TalkLine {
     isFallback: wire.fallback === true,
     isTruncated: wire.truncated === true,
     isUnmatched: wire.unmatched === true,
+    hasAction: (wire.actions?.length ?? 0) > 0,
     hasRefusedAction: wire.refused === true,
     hasGap: wire.gap === true,
     isDeleted: wire.deleted === true,

@@ -8,11 +8,11 @@
   import { me } from '../../lib/me.svelte';
   import { router } from '../../lib/router.svelte';
   import { talkWith } from '../../lib/talks/begin';
+  import Saves from '../talks/Saves.svelte';
   import StageAndColumn from '../world/StageAndColumn.svelte';
   import ConfirmAccusation from './ConfirmAccusation.svelte';
   import Ending from './Ending.svelte';
   import Notes from './Notes.svelte';
-  import Saves from './Saves.svelte';
   import Suspects from './Suspects.svelte';
 
   /** A mystery: its suspects, and beside them the player's notebook or the end of their case. */
@@ -74,7 +74,7 @@
         {#if failure ?? found.failure}<p class="failure" role="alert">{failure ?? found.failure}</p>{/if}
       {/if}
       <!-- These stand outside the branches, so that a verdict that arrives late doesn't close their dialog. -->
-      {#if me.account && !world.playersOnlyPlay}<div class={{ ways: found.value?.verdict }}><Saves {world} onreplaced={reread} /></div>{/if}
+      {#if me.account && !world.playersOnlyPlay}<div class={{ ways: found.value?.verdict }}><Saves world={world.name} onreplaced={reread} /></div>{/if}
       {#if !found.value?.verdict}<Notes {world} {notes} />{/if}
     </section>
   {/snippet}

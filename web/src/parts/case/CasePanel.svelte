@@ -7,8 +7,8 @@
   import { router } from '../../lib/router.svelte';
   import { talkWith } from '../../lib/talks/begin';
   import Face from '../Face.svelte';
+  import Saves from '../talks/Saves.svelte';
   import Notes from './Notes.svelte';
-  import Saves from './Saves.svelte';
 
   /** The notebook beside a talk, with buttons for questioning the other suspects. */
   let { world, found, onconfront }: { world: World; found: Answer<Case>; onconfront: ((note: string) => void) | undefined } = $props();
@@ -24,7 +24,7 @@
   {/each}
   <a class="button small" href={toScene}>Back to the scene, or accuse</a>
 </nav>
-{#if !world.playersOnlyPlay}<Saves {world} onreplaced={() => router.go(toScene)} />{/if}
+{#if !world.playersOnlyPlay}<Saves world={world.name} onreplaced={() => router.go(toScene)} />{/if}
 {#if found.failure}<p role="alert">{found.failure}</p>{/if}
 {#if found.value}<Notes {world} notes={found.value.facts} {onconfront} />{/if}
 

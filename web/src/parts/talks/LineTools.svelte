@@ -10,10 +10,12 @@
   import Link from '@lucide/svelte/icons/link';
   import Ear from '@lucide/svelte/icons/ear';
   import NotebookPen from '@lucide/svelte/icons/notebook-pen';
+  import Save from '@lucide/svelte/icons/save';
   import ScrollText from '@lucide/svelte/icons/scroll-text';
   import { copy } from '../../lib/talks/clipboard';
   import { anchorOf, type TalkLine } from '../../lib/talks/lines';
   import type { Action, Talk } from '../../lib/talks/talk.svelte';
+  import { worlds } from '../../lib/worlds.svelte';
   import InstructionForm from './InstructionForm.svelte';
   import LineTool from './LineTool.svelte';
   import Versions from './Versions.svelte';
@@ -23,10 +25,12 @@
     line: TalkLine;
     /** All tools are shown; otherwise only those for getting another answer. */
     isOpen: boolean;
+    /** A branch would not turn the player's values back, so saves take its place. */
+    hasValues: boolean;
     /** Called for actions that need more than one press. */
-    onwant: (what: 'edit' | 'delete' | 'branch' | 'knows' | 'recalled' | 'prompt') => void;
+    onwant: (what: 'edit' | 'delete' | 'saves' | 'knows' | 'recalled' | 'prompt') => void;
   }
-  let { talk, line, isOpen, onwant }: Props = $props();
+  let { talk, line, isOpen, hasValues, onwant }: Props = $props();
 
   const isAway = $derived(talk.state !== 'live');
   const isHeld = $derived(isAway || talk.isBusy);
@@ -38,8 +42,12 @@
   /** It is kept after sending, so that it can be tried again or refined. */
   let draft = $state('');
 
-  const may = (action: Action): boolean => talk.state !== 'ended' && talk.allows(action, line);
-  const send = (type: 'regenerate' | 'continue') => () => talk.command({ type, line: line.id });
+  /** The server keeps an answer that has changed a value once the player has gone on. A line doesn't say which of its actions did. */
+  const isSettled = $derived(hasValues && line.hasAction && !worlds.isOperator && talk.lines.some(({ role, order }) => role === 'user' && order > line.order));
+
+  const isTakingBack = (action: Action): boolean => ['delete', 'edit', 'regenerate', 'choose'].includes(action);
+  const may = (action: Action): boolean => talk.state !== 'ended' && talk.allows(action, line) && !(isSettled && isTakingBack(action));
+  const send = (type: 'regenerate' | 'continue' | 'branch') => () => talk.command({ type, line: line.id });
   const choose = (version: number) => talk.command({ type: 'choose', line: line.id, version });
   const copier = (text: string) => async () => (copied = (await copy(text)) ? text : null);
 
@@ -65,7 +73,11 @@
     {#if may('edit')}<LineTool Icon={Pencil} label="Edit" onclick={() => onwant('edit')} isOff={isAway} />{/if}
     <LineTool Icon={copied === line.text ? Check : Copy} label={copied === line.text ? 'Copied' : 'Copy'} onclick={copier(line.text)} />
     <LineTool Icon={copied === address ? Check : Link} label={copied === address ? 'Link copied' : 'Copy a link'} onclick={copier(address)} />
-    {#if may('branch')}<LineTool Icon={GitBranch} label="Branch off here" onclick={() => onwant('branch')} isOff={isAway} />{/if}
+    {#if may('branch') && hasValues}
+      <LineTool Icon={Save} label="Save or load" onclick={() => onwant('saves')} />
+    {:else if may('branch')}
+      <LineTool Icon={GitBranch} label="Branch off here" onclick={send('branch')} isOff={isAway} />
+    {/if}
     <LineTool Icon={Ear} label="Who knows this?" onclick={() => onwant('knows')} />
     {#if line.role === 'ai' && !line.isFallback}<LineTool Icon={NotebookPen} label="What was recalled?" onclick={() => onwant('recalled')} />{/if}
     {#if line.role === 'ai'}<LineTool Icon={ScrollText} label="Show the prompt" onclick={() => onwant('prompt')} />{/if}

@@ -31,6 +31,7 @@
   import RecalledSheet from './notebook/RecalledSheet.svelte';
   import PausedNote from './PausedNote.svelte';
   import PinnedHelp from './PinnedHelp.svelte';
+  import SavesSheet from './SavesSheet.svelte';
   import TalkFace from './TalkFace.svelte';
   import WithheldMark from './WithheldMark.svelte';
   import Words from './Words.svelte';
@@ -38,7 +39,7 @@
   /** `notes` are those of the player's case, in a mystery. */
   let { talk, company, notes = [] }: { talk: AnyTalk; company: Company; notes?: readonly Note[] | undefined } = $props();
 
-  type Wanted = 'edit' | 'delete' | 'branch' | 'knows' | 'recalled' | 'prompt';
+  type Wanted = 'edit' | 'delete' | 'saves' | 'knows' | 'recalled' | 'prompt';
 
   const FACE = '2.25rem';
   const DAY_MS = 86_400_000;
@@ -113,12 +114,6 @@
     return seating.seat === table?.you?.seat && seating.from !== table.you.name ? seating.from : null;
   }
 
-  function want(what: Wanted, line: TalkLine): void {
-    // Only in a world with values is there something to say before branching.
-    if (what === 'branch' && !company.world?.hasValues) talk.command({ type: 'branch', line: line.id });
-    else wanted = { what, line };
-  }
-
   async function closeEditor(line: TalkLine): Promise<void> {
     wanted = null;
     await tick();
@@ -180,7 +175,7 @@
     <button type="button" class={['more', { quiet: !isLastAnswer }]} aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class={{ 'hidden-text': !isLastAnswer }}>More</span>
     </button>
-    {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} onwant={(what) => want(what, line)} />{/if}
+    {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} hasValues={company.world?.hasValues === true} onwant={(what) => (wanted = { what, line })} />{/if}
   </Line>
   {#snippet dismissal()}<FalseAlarm {talk} />{/snippet}
   {const help = $derived(helps.below.get(line.id))}
@@ -243,16 +238,8 @@
     drop={async () => talk.command({ type: 'delete', line: id, ...(keepsBranches && { keep_branches: true }) })}
     onclose={() => (wanted = null)}
   />
-{:else if wanted?.what === 'branch'}
-  {const { id } = $derived(wanted.line)}
-  <Confirm
-    title="Branch off here?"
-    text="Your values won’t rewind. What you have spent, earned or found out since this line stays as it is, in both talks."
-    verb="Branch off"
-    isHarmless
-    drop={async () => talk.command({ type: 'branch', line: id })}
-    onclose={() => (wanted = null)}
-  />
+{:else if wanted?.what === 'saves' && company.world}
+  <SavesSheet world={company.world.name} name={company.name} onclose={() => (wanted = null)} />
 {:else if wanted?.what === 'recalled'}
   <RecalledSheet {talk} line={wanted.line.id} name={wanted.line.seating?.from ?? company.name} onclose={() => (wanted = null)} />
 {:else if wanted?.what === 'prompt'}

@@ -1,6 +1,7 @@
 <script lang="ts">
   import DoorOpen from '@lucide/svelte/icons/door-open';
   import Ear from '@lucide/svelte/icons/ear';
+  import Save from '@lucide/svelte/icons/save';
   import Users from '@lucide/svelte/icons/users';
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
@@ -32,6 +33,7 @@
   import PersonaButton from './PersonaButton.svelte';
   import PlayerValues from './PlayerValues.svelte';
   import RoomHead from './RoomHead.svelte';
+  import SavesSheet from './SavesSheet.svelte';
   import SeatsPanel from './seats/SeatsPanel.svelte';
   import TableState from './seats/TableState.svelte';
   import WhoAnswers from './seats/WhoAnswers.svelte';
@@ -56,6 +58,7 @@
   let hasSpoken = $state(false);
   let showsMenu = $state(false);
   let showsNotes = $state(false);
+  let showsSaves = $state(false);
   /** The slug of the suspect at a table whom questions and notes are put to; empty for everybody. */
   let addressee = $state('');
 
@@ -171,6 +174,9 @@
                 <button type="button" class="button small" title="You keep your seat, and can return" disabled={talk.state !== 'live' || table.isAway} onclick={stepAway}><DoorOpen size={16} aria-hidden="true" /> Leave the table</button>
               {/if}
             {/if}
+            {#if company.world?.hasValues && !talk.isOnlyPlayed}
+              <button type="button" class="button small" onclick={() => (showsSaves = true)}><Save size={16} aria-hidden="true" /> Save or load</button>
+            {/if}
             {#if !talk.isOnlyPlayed}<PersonaButton {talk} />{/if}
             <VoiceButton hasWords />
           </div>
@@ -187,6 +193,7 @@
       <CasePanel world={caseWorld} {found} onconfront={isHeld ? undefined : put} />
     </Sheet>
   {/if}
+  {#if company.world && showsSaves}<SavesSheet world={company.world.name} name={company.name} onclose={() => (showsSaves = false)} />{/if}
   {#if table?.room && showsSeats}
     <Sheet title="Seats and invitation" about="Only those at the table hear what is said" onclose={() => (showsSeats = false)}>
       <SeatsPanel talk={table} room={table.room} />
