@@ -1,7 +1,7 @@
 // The user's account: name, password, sign-ins, and what remains after signing out.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, goTo, newcomer, PASSWORD, press, say, signIn, sitDown, yourTalks } from './guest.mjs';
+import { agree, answered, goTo, newcomer, PASSWORD, press, say, signIn, sitDown, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 let server;
@@ -68,6 +68,7 @@ test('changing the password signs out every other browser at once, but not this 
   await other.getByRole('heading', { name: 'Password' }).waitFor();
   await page.reload();
   await sheet.getByRole('button', { name: 'Sign out Chrome on Linux' }).click();
+  await agree(page, 'Sign out');
   await signInForm(other);
   await elsewhere.close();
   assert.deepEqual(page.faults, []);

@@ -4,7 +4,7 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, box, goTo, inTalk, lines, newcomer, openSeats, press, say, STRANGER } from './guest.mjs';
+import { agree, answered, box, goTo, inTalk, lines, newcomer, openSeats, press, say, STRANGER } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 let server;
@@ -91,7 +91,8 @@ test('changes from two tabs are combined, and the previous version comes back', 
   await press(page, 'Edit the card of Amy (2)');
   assert.equal(await description(page).inputValue(), 'A retired pilot.');
   await page.getByText('Earlier versions').click();
-  await finish(page, 'Bring back this version');
+  await press(page, 'Bring back this version');
+  await finish(page, 'Bring it back');
   await inTalk(page, 'Go away.').waitFor();
 });
 
@@ -136,6 +137,7 @@ test('a world is cast from the collection, and its editor shows and changes the 
   assert.deepEqual(await faultsOf(page, 'editor-override'), []);
 
   await press(page, 'Use the card’s description again');
+  await agree(page, 'Use the card’s');
   await press(page, 'Save');
   await until('the edited card', async () => (await server.get('/api/worlds/hangar/characters')).items[0].persona === 'A mechanic.\n\ndry');
 });

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { press } from './guest.mjs';
+import { agree, press } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
 
 const SIZES = [
@@ -104,6 +104,7 @@ test('a mystery is drafted with its cost in view, is stopped and continued, and 
   const clues = page.getByRole('listitem').filter({ hasText: 'The clues about alibis' }).getByRole('definition').first();
   const old = await clues.innerText();
   await press(page, 'Redo the clues about alibis');
+  await agree(page, 'Redo');
   await clues.filter({ hasNotText: old }).waitFor();
   await page.getByText('It is done, and the mystery is proved').waitFor();
   assert.ok((await server.get('/api/world-files/three-lighthouse-keepers')).text.includes(await clues.innerText()));

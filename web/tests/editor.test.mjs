@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, goTo, PASSWORD, press, STRANGER, say } from './guest.mjs';
+import { agree, answered, goTo, PASSWORD, press, STRANGER, say } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const CALM = { reducedMotion: 'reduce' };
@@ -124,8 +124,13 @@ test('files that are too large or unusable are refused with the reason', async (
   await drop(page, 'huge.png', 32 * 2 ** 20 + 1);
   await page.getByRole('alert').getByText('“huge.png” has more than 32 MiB').waitFor();
   await field(page, 'Choose cards').setInputFiles({ name: 'notes.json', mimeType: 'application/json', buffer: Buffer.from('not a card') });
+  await page.getByRole('alert').getByText(/notes\.json.*has not left this browser/).waitFor();
+  await drop(page, 'passwords.txt', [...Buffer.from('hunter2')]);
+  await page.getByRole('alert').getByText(/passwords\.txt.*has not left this browser/).waitFor();
+  await field(page, 'Choose cards').setInputFiles({ name: 'nameless.json', mimeType: 'application/json', buffer: Buffer.from('{"first_mes": "Hello."}') });
+  await page.getByRole('button', { name: 'Take out nameless.json' }).waitFor();
   await press(page, 'Make the world');
-  await page.getByRole('alert').getByText(/notes\.json/).waitFor();
+  await page.getByRole('alert').getByText(/nameless\.json/).waitFor();
 
   await field(page, 'A world’s file').check();
   await field(page, 'Choose a file').setInputFiles({ name: 'w.toml', mimeType: 'text/plain', buffer: Buffer.from('[world]\nname = "w"\npase = "1s"\n') });
@@ -260,6 +265,7 @@ test('a picture is scaled down if it is too large, and replaces the one that the
     await entry(page, 'Ada').click();
     const buffer = Buffer.concat([card('Ada', colour.map((part) => part * 255)), Buffer.alloc(padding)]);
     await field(page, 'Choose a picture').setInputFiles({ name: 'ada.png', mimeType: 'image/png', buffer });
+    if (padding === 0) await agree(page, 'Replace');
     await until('the picture in the editor', async () => (await colourOfAda()) === colour.join());
     await press(page, 'Save');
     await saved(page);
@@ -393,6 +399,7 @@ test('in a conflict one sees the other text and chooses, and can bring the other
 
   await press(page, 'Compare and choose');
   await press(page, 'Save mine over it');
+  await agree(page, 'Replace');
   await saved(page);
   assert.match(await fileOf('shared'), /title = "Mine"/);
 
@@ -400,6 +407,7 @@ test('in a conflict one sees the other text and chooses, and can bring the other
   assert.equal(await field(page, 'The earlier text').inputValue(), theirs);
   await check(page, 'versions');
   await press(page, 'Bring it back');
+  await agree(page, 'Bring it back');
   await page.getByRole('heading', { level: 1, name: 'Edit Theirs' }).waitFor();
   assert.equal(await fileOf('shared'), theirs);
 });
@@ -434,6 +442,7 @@ test('a copy of a bundled world is downloaded, removed and uploaded again', asyn
   await page.getByRole('dialog', { name: 'This server had a world called my-school' }).getByText('a version of that very world').waitFor();
   await check(page, 'taken');
   await press(page, 'Take its place');
+  await agree(page, 'Take its place');
   await page.getByRole('heading', { name: 'My School is open' }).waitFor();
   await page.getByText('It has taken the place of \'my-school\'').waitFor();
 });
@@ -450,7 +459,7 @@ test('saving says first whose talks would end, and one can say that a character 
   const before = await fileOf('lodge');
   await source(page).fill(before.replace('slug = "bo"', 'slug = "boris"').replace('about-bo =', 'about-boris =').replace('name = "Bo"', 'name = "Boris"'));
   await press(page, 'Save');
-  const dialog = page.getByRole('dialog', { name: 'Before you save' });
+  const dialog = page.getByRole('alertdialog', { name: 'Before you save' });
   await dialog.getByText('1 talk is with Bo, who is not in this version').waitFor();
   await check(page, 'consequences');
   assert.equal(await fileOf('lodge'), before);
@@ -475,6 +484,7 @@ test('a file that was broken on disk is named on Home, and opens in the editor',
 
   await press(page, 'Earlier versions');
   await press(page, 'Bring it back');
+  await agree(page, 'Bring it back');
   await findings(page).getByText('No problems').waitFor();
   await saved(page);
 });

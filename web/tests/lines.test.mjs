@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { answered, doWithLast, goTo, inTalk, lines, newcomer, press, say, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
+import { agree, answered, doWithLast, goTo, inTalk, lines, newcomer, press, say, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 /** The model's next replies. It stops after a comma, and null stands for a "payment required" error. */
@@ -240,6 +240,7 @@ test('a scripted fallback can be replaced, and check-ins end with one click', as
   assert.deepEqual(await faultsOf(page, 'memory'), []);
   await page.reload();
   await press(page, 'End it');
+  await agree(page, 'End it');
   await page.getByText('may write first').waitFor({ state: 'detached' });
   assert.deepEqual(page.faults, []);
   await page.context().close();

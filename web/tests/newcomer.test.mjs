@@ -1,7 +1,7 @@
 // The first minutes with plain `parlor up`: more worlds, a character of one's own, an invitation, signing up.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, box, fromMenu, goTo, newcomer, openSeats, press, say, setTable, signUp } from './guest.mjs';
+import { agree, answered, box, fromMenu, goTo, newcomer, openSeats, press, say, setTable, signUp } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
 
 const CALM = { reducedMotion: 'reduce' };
@@ -53,6 +53,7 @@ test('the operator opens a world on Home, finds it after a restart, and closes i
     await server.run();
     await page.goto(`${server.url}/worlds/hogwarts/about`);
     await press(page, 'Close this world');
+    await agree(page, 'Close it');
     await button(page, 'Open Hogwarts').waitFor();
     await goTo(page, 'Home');
     await page.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();

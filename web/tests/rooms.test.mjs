@@ -1,7 +1,7 @@
 // Several people and characters at one table; joining in; and the pages that show who knows what.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, box, doWithLast, fromMenu, lines, newcomer, openSeats, PASSWORD, press, say, setTable, signUp, STRANGER } from './guest.mjs';
+import { agree, answered, box, doWithLast, fromMenu, lines, newcomer, openSeats, PASSWORD, press, say, setTable, signUp, STRANGER } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' };
@@ -105,6 +105,7 @@ test('two people share a room, and each gets only what they were there to hear',
 
   await openSeats(ann);
   await press(ann, 'Revoke it');
+  await agree(ann, 'Revoke');
   await press(ann, 'Remove Bob');
   await press(ann, 'Remove');
   await bob.getByRole('heading', { name: 'You have no seat at this table' }).waitFor();

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { answered, box, doWithLast, lines, newcomer, openSeats, press, say, setTable, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
+import { agree, answered, box, doWithLast, lines, newcomer, openSeats, press, say, setTable, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const DESK = { reducedMotion: 'reduce' };
@@ -244,6 +244,7 @@ test('an invitation asks once whether to share the story, and the guest then has
   await log(bob).getByText('I keep a newt.').waitFor();
 
   await press(ann, 'Make a new link');
+  await agree(ann, 'Replace');
   await press(ann, 'Don’t share');
   await ann.getByLabel('Invitation link').waitFor();
   assert.equal(await ann.getByRole('switch', { name: 'Share the earlier lines' }).isChecked(), false);
@@ -294,6 +295,7 @@ test('adding a second character turns a chat into a room in every tab, and a sea
   assert.equal(await page.getByLabel('About what').inputValue(), 'Ask about fossils');
   assert.deepEqual(await faultsOf(page, 'talk-check-in'), []);
   await press(page, 'End it');
+  await agree(page, 'End it');
   await page.getByText('Ross will no longer write first').waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();

@@ -15,6 +15,8 @@
     verb?: string;
     /** The action loses nothing. Only then is its button highlighted. */
     isHarmless?: boolean;
+    /** It can't be agreed to at the moment. */
+    isHeld?: boolean;
     drop: (password: string) => Promise<void>;
     /** Words an error of `drop`. The default leaves out what is meant for operators. */
     describeFailure?: (error: unknown) => string;
@@ -22,7 +24,7 @@
     /** Further fields of its form. */
     children?: Snippet;
   }
-  let { title, text, asks = false, verb = 'Delete', isHarmless = false, drop, describeFailure = describeError, onclose, children }: Props = $props();
+  let { title, text, asks = false, verb = 'Delete', isHarmless = false, isHeld = false, drop, describeFailure = describeError, onclose, children }: Props = $props();
 
   /** The usual limit for the pause within a double click. A second press this soon was meant for what was there before. */
   const DOUBLE_PRESS_MS = 500;
@@ -31,6 +33,7 @@
   let password = $state('');
   let busy = $state(false);
   let failure = $state<string | null>(null);
+  const mayAgree = $derived(isArmed && !isHeld && !busy);
 
   onMount(() => router.addSheet(() => onclose()));
   onMount(() => {
@@ -48,7 +51,7 @@
 
   async function go(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (busy || !isArmed) return;
+    if (!mayAgree) return;
     busy = true;
     failure = null;
     try {
@@ -65,10 +68,10 @@
 <AlertDialog.Root open onOpenChange={(open) => !open && onclose()}>
   <AlertDialog.Portal>
     <AlertDialog.Overlay class="confirm-overlay" />
-    <AlertDialog.Content class="confirm">
+    <AlertDialog.Content class="confirm" onclickcapture={ignoreRepetition} onkeydowncapture={ignoreRepetition}>
       <AlertDialog.Title level={2} class="confirm-title">{title}</AlertDialog.Title>
       <AlertDialog.Description class="soft">{text}</AlertDialog.Description>
-      <form onsubmit={go} onclickcapture={ignoreRepetition} onkeydowncapture={ignoreRepetition}>
+      <form onsubmit={go}>
         {@render children?.()}
         {#if asks}
           <div>
@@ -79,7 +82,7 @@
         {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
         <div class="buttons">
           <AlertDialog.Cancel type="button" class="button {isHarmless ? '' : 'primary'}">Cancel</AlertDialog.Cancel>
-          <button type="submit" class="button {isHarmless ? 'primary' : 'failure'}" aria-disabled={busy || !isArmed}>{busy ? 'One moment …' : verb}</button>
+          <button type="submit" class="button {isHarmless ? 'primary' : 'failure'}" aria-disabled={!mayAgree}>{busy ? 'One moment …' : verb}</button>
         </div>
       </form>
     </AlertDialog.Content>

@@ -7,6 +7,7 @@
   import { heading } from '../lib/heading';
   import { to } from '../lib/route';
   import { setPageTitle } from '../lib/title.svelte';
+  import ConfirmButton from '../parts/ConfirmButton.svelte';
   import EditLink from '../parts/editor/EditLink.svelte';
   import Help from '../parts/Help.svelte';
   import ConnectButton from '../parts/model/ConnectButton.svelte';
@@ -31,8 +32,6 @@
   let failure = $state<string | null>(null);
 
   setPageTitle(() => ['About', world.title]);
-
-  const close = (): Promise<unknown> => bundled.close(world.name).catch((error: unknown) => (failure = describe(error)));
 </script>
 
 <div class="page">
@@ -41,7 +40,12 @@
     {#if world.mayOperateServer}
       <div class="controls">
         <EditLink world={world.name} />
-        {#if world.opened}<button type="button" class="button" title="Closing a world deletes nothing" onclick={close}>Close this world</button>{/if}
+        {#if world.opened}
+          <ConfirmButton
+            class="button"
+            question={{ title: `Close ${world.title}?`, text: 'Nobody can watch it or talk in it until you open it again. Nothing is deleted.', verb: 'Close it', describeFailure: describe }}
+            drop={() => bundled.close(world.name)}>Close this world</ConfirmButton>
+        {/if}
       </div>
     {/if}
   </div>

@@ -2,7 +2,7 @@
   import Download from '@lucide/svelte/icons/download';
   import Ear from '@lucide/svelte/icons/ear';
   import { tick, untrack } from 'svelte';
-  import { ask, type Conversation, client, type Message } from '../lib/api/client';
+  import type { Conversation, Message } from '../lib/api/client';
   import { describeError } from '../lib/api/plain';
   import { asJsonLines, asMarkdown, download } from '../lib/conversations/export';
   import { heading } from '../lib/heading';
@@ -13,6 +13,7 @@
   import { LiveConversation } from '../lib/conversations/conversation.svelte';
   import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
+  import CloseButton from '../parts/conversations/CloseButton.svelte';
   import ConversationRow from '../parts/conversations/ConversationRow.svelte';
   import Face from '../parts/Face.svelte';
   import Line from '../parts/conversations/Line.svelte';
@@ -63,15 +64,6 @@
     follows = away < 80;
   }
 
-  async function close(): Promise<void> {
-    failure = null;
-    try {
-      await ask(client.POST('/api/conversations/{id}/close', { params: { path: { id } } }));
-    } catch (error) {
-      failure = describeError(error);
-    }
-  }
-
   async function save(form: 'jsonl' | 'md'): Promise<void> {
     if (!conversation || !talk) return;
     failure = null;
@@ -103,7 +95,7 @@
       </div>
       <div class="controls">
         <JoinIn world={conversation.world} target={{ conversation: id }} where="with {names(conversation.participants)}" look="primary" />
-        {#if active && world?.mayOperate}<button type="button" class="button small" onclick={close}>Close it</button>{/if}
+        {#if active && world?.mayOperate}<CloseButton {conversation}>Close it</CloseButton>{/if}
         <button type="button" class="button small" onclick={() => save('md')}><Download size={16} aria-hidden="true" /> Download</button>
         <button type="button" class="button small" onclick={() => save('jsonl')}><Download size={16} aria-hidden="true" /> JSON lines</button>
       </div>

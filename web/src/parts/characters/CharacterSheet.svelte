@@ -7,6 +7,7 @@
   import { gallery } from '../../lib/talks/gallery.svelte';
   import { speaker } from '../../lib/voice/speaker.svelte';
   import Confirm from '../Confirm.svelte';
+  import ConfirmButton from '../ConfirmButton.svelte';
   import Fold from '../Fold.svelte';
   import SharedLink from '../SharedLink.svelte';
   import Sheet from '../Sheet.svelte';
@@ -93,7 +94,7 @@
       {#if edit.isResumed}
         <p class="soft" role="status">
           This is what you had written, and it is not saved yet.{edit.hasLostPicture ? ' Choose the picture again.' : ''}
-          <button type="button" class="button small" onclick={() => edit.startOver()}>Start over</button>
+          <ConfirmButton question={{ title: 'Start over?', text: 'What you had written and not saved is deleted.', verb: 'Start over' }} drop={() => edit.startOver()}>Start over</ConfirmButton>
         </p>
       {/if}
       {#if !id}{@render fromFile()}{/if}

@@ -5,6 +5,7 @@
   import { sentence } from '../../lib/editor/requests';
   import { moment } from '../../lib/figures';
   import { plural } from '../../lib/format';
+  import ConfirmButton from '../ConfirmButton.svelte';
   import Fold from '../Fold.svelte';
   import Quoted from './Quoted.svelte';
 
@@ -12,7 +13,7 @@
 </script>
 
 <Fold title="Earlier versions" aside={plural(edit.earlier.length, 'version')}>
-  <p class="soft">The last five are kept, unless your cards need the room. If you bring one back, the present version is kept with them.</p>
+  <p class="soft">The last five are kept, unless your cards need the room.</p>
   {#each edit.earlier as { version, saved_at }, index (version)}
     <Fold title="Saved {moment(saved_at, Date.now())}" aside={index === 0 ? 'the previous one' : ''} isOpen={index === 0}>
       {#await readEditable(id, version)}
@@ -25,8 +26,9 @@
           <p class="soft">Its texts are the same as now.</p>
         {/each}
         {#if earlier.has_other_picture}<p class="soft">Its picture is different.</p>{/if}
-        {#if edit.isChanged}<p>Your unsaved changes are dropped if you bring it back.</p>{/if}
-        <button type="button" class="button small" onclick={() => onrestore(version)}>Bring back this version</button>
+        <ConfirmButton
+          question={{ title: 'Bring back this version?', text: `It replaces the present one, which is kept as an earlier version.${edit.isChanged ? ' Your unsaved changes are deleted.' : ''}`, verb: 'Bring it back' }}
+          drop={() => onrestore(version)}>Bring back this version</ConfirmButton>
       {:catch error}
         <p role="alert">{sentence(error)}</p>
       {/await}

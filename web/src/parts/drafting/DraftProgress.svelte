@@ -23,7 +23,9 @@
   /** The latest state that is known. It stays while the server is away. */
   let draft = $state.raw<Drafting | null>(null);
   let failure = $state<string | null>(null);
-  let asked = $state<'discard' | 'redo' | null>(null);
+  let isDiscarding = $state(false);
+  /** What the operator is asked about redoing: a part's name, `fallbacks` or `all`, and the same in words. */
+  let redoing = $state.raw<{ name: string; about: string } | null>(null);
   let title = $state<HTMLElement>();
   /** The parts to redo, while the operator is asked whether their edits may be replaced. */
   let replacing = $state.raw<string[] | null>(null);
@@ -117,31 +119,31 @@
     {:else}
       {#if worlds.named(name)}<a class="button primary" href={to.world(name)}>{draft.mystery ? 'Play it' : 'Go there'}</a>{/if}
       {#if !draft.hidesSolution}<a class="button" href={editorPath(name)}>Edit</a>{/if}
-      {#if plain > 0}<button type="button" class="button" onclick={() => run(['fallbacks'])}>Redo the fallbacks</button>{/if}
-      <button type="button" class="button" onclick={() => (asked = 'redo')}>Redo what is not locked</button>
+      {#if plain > 0}<button type="button" class="button" onclick={() => (redoing = { name: 'fallbacks', about: 'the fallbacks' })}>Redo the fallbacks</button>{/if}
+      <button type="button" class="button" onclick={() => (redoing = { name: 'all', about: 'what is not locked' })}>Redo what is not locked</button>
     {/if}
-    <button type="button" class="button" onclick={() => (asked = 'discard')}>Discard the draft</button>
+    <button type="button" class="button" onclick={() => (isDiscarding = true)}>Discard the draft</button>
   </div>
 
   <p class="editor-lead">Redoing a part also redoes those that build on it. A locked part stays, and so do those that it builds on.</p>
   <p class="editor-lead">If people have played, their talks go on. They will see the new names, and their notes will have the new words, secrets included.</p>
   <ol aria-label="Parts">
     {#each draft.parts as part (part.name)}
-      <DraftPart {part} isCurrent={part === current} isHeld={isRunning} onredo={() => run([part.name])} onlock={(isLocked) => attempt(drafts.lock(name, part.name, isLocked))} />
+      <DraftPart {part} isCurrent={part === current} isHeld={isRunning} onredo={() => (redoing = part)} onlock={(isLocked) => attempt(drafts.lock(name, part.name, isLocked))} />
     {/each}
   </ol>
 {/if}
 
-{#if asked === 'discard'}
-  <Confirm title="Discard the draft?" text="Its parts can’t be redone afterwards. If its world has been made, that stays." verb="Discard" drop={discard} onclose={() => (asked = null)} />
-{:else if asked === 'redo'}
+{#if isDiscarding}
+  <Confirm title="Discard the draft?" text="Its parts can’t be redone afterwards. If its world has been made, that stays." verb="Discard" drop={discard} onclose={() => (isDiscarding = false)} />
+{:else if redoing}
+  {const part = $derived(redoing)}
   <Confirm
-    title="Redo what is not locked?"
+    title="Redo {part.about}?"
     text="The words change, also in the notes of those who have played. Who knows what stays the same, and so does the culprit of a mystery: for another case, begin a new draft."
     verb="Redo"
-    isHarmless
-    drop={() => run(['all'])}
-    onclose={() => (asked = null)}
+    drop={() => run([part.name])}
+    onclose={() => (redoing = null)}
   />
 {:else if replacing}
   {const redo = $derived(replacing)}

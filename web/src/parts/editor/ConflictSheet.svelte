@@ -1,4 +1,5 @@
 <script lang="ts">
+  import ConfirmButton from '../ConfirmButton.svelte';
   import Sheet from '../Sheet.svelte';
   import Comparison from './Comparison.svelte';
 
@@ -16,9 +17,9 @@
   <div class="editor-stack">
     <Comparison text={theirs} {own} label="The other text" />
     <div class="editor-row">
-      <button type="button" class="button" onclick={onoverwrite}>Save mine over it</button>
-      <button type="button" class="button" onclick={ondiscard}>Discard mine</button>
+      <ConfirmButton class="button" question={{ title: 'Replace the other version?', text: 'It stays under Earlier versions.', verb: 'Replace' }} drop={onoverwrite}>Save mine over it</ConfirmButton>
+      <ConfirmButton class="button" question={{ title: 'Discard your changes?', text: 'They are deleted, and the editor shows the other version.', verb: 'Discard' }} drop={ondiscard}>Discard mine</ConfirmButton>
     </div>
-    <p class="editor-lead">If you save yours, the other stays under Earlier versions. To keep parts of both, copy them from here into your text first.</p>
+    <p class="editor-lead">To keep parts of both, copy them from here into your text first.</p>
   </div>
 </Sheet>

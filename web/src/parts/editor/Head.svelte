@@ -6,8 +6,8 @@
   import { heading } from '../../lib/heading';
   import { worlds } from '../../lib/worlds.svelte';
   import DraftNote from '../drafting/DraftNote.svelte';
+  import ConfirmConsequences from './ConfirmConsequences.svelte';
   import ConflictSheet from './ConflictSheet.svelte';
-  import ConsequencesSheet from './ConsequencesSheet.svelte';
   import FileTools from './FileTools.svelte';
   import TrialSheet from './TrialSheet.svelte';
 
@@ -32,6 +32,13 @@
     }
   }
 
+  /** A field that holds no number, such as "8k", has not reached the text, so saving would drop it. */
+  function saveTyped(): void {
+    const unreadable = [...document.querySelectorAll('input')].find(({ validity }) => validity.badInput);
+    if (unreadable) unreadable.reportValidity();
+    else void save();
+  }
+
   function discard(): void {
     open = null;
     draft.discard();
@@ -40,7 +47,7 @@
   function onkeydown(event: KeyboardEvent): void {
     if (event.key.toLowerCase() !== 's' || !(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey) return;
     event.preventDefault();
-    void save();
+    saveTyped();
   }
 </script>
 
@@ -52,7 +59,7 @@
     <p class={['status', { unsaved: draft.unsaved }]} role="status">{status}</p>
   </div>
   <button type="button" class="button" disabled={!draft.isReady} onclick={() => (open = 'trial')}><Play size={16} aria-hidden="true" />Try it</button>
-  <button type="button" class="button primary" aria-keyshortcuts="Control+S Meta+S" onclick={() => save()}>Save</button>
+  <button type="button" class="button primary" aria-keyshortcuts="Control+S Meta+S" onclick={saveTyped}>Save</button>
   {#if world.own}<DraftNote world={world.name} />{/if}
 
   {#if draft.theirs}
@@ -76,7 +83,7 @@
 {:else if open === 'conflict' && draft.theirs}
   <ConflictSheet own={draft.text} theirs={draft.theirs.text} onoverwrite={() => save(draft.overwrite())} ondiscard={discard} onclose={() => (open = null)} />
 {:else if draft.awaitsConsent}
-  <ConsequencesSheet {draft} onsave={() => save(draft.save(true))} onclose={() => (draft.awaitsConsent = false)} />
+  <ConfirmConsequences {draft} onsave={() => save(draft.save(true))} onclose={() => (draft.awaitsConsent = false)} />
 {/if}
 
 <style>

@@ -2,6 +2,7 @@
   import { asText } from '../../lib/editor/document';
   import { getForms } from '../../lib/editor/forms.svelte';
   import Quoted from '../characters/Quoted.svelte';
+  import ConfirmButton from '../ConfirmButton.svelte';
   import Field from './Field.svelte';
 
   // A text of a card, which the world can replace with one of its own.
@@ -34,7 +35,10 @@
   {/if}
   <Quoted label="The card’s {part}{isReplaced ? ' (replaced, so not used)' : ''}" text={original} />
   {#if isReplaced || isWriting}
-    <button type="button" class="button small" onclick={useCard}>Use the card’s {label.toLowerCase()} again</button>
+    <ConfirmButton
+      asks={isReplaced}
+      question={{ title: `Use the card’s ${part} again?`, text: 'What you have written in its place is taken out. The world changes when you save.', verb: 'Use the card’s' }}
+      drop={useCard}>Use the card’s {label.toLowerCase()} again</ConfirmButton>
   {:else}
     <button type="button" class="button small" onclick={() => (isWriting = true)}>Replace the {label.toLowerCase()}</button>
   {/if}

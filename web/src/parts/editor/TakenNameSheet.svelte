@@ -1,5 +1,6 @@
 <script lang="ts">
   import { sentence, type TakenName } from '../../lib/editor/requests';
+  import ConfirmButton from '../ConfirmButton.svelte';
   import Sheet from '../Sheet.svelte';
 
   // Asks whether an upload takes the place of the world whose name it has, and says what is waiting there.
@@ -32,7 +33,11 @@
     {/if}
     <div class="editor-row">
       {#if !taken.obstacle}
-        <button type="button" class={['button', { primary: taken.same }]} onclick={() => onchoose('replace')}>{taken.present ? 'Replace it' : 'Take its place'}</button>
+        {const verb = $derived(taken.present ? 'Replace it' : 'Take its place')}
+        <ConfirmButton
+          class={['button', { primary: taken.same }]}
+          question={{ title: `Put the file in place of ${taken.name}?`, text: `It gets what is stored for that world: ${taken.waiting}.`, verb }}
+          drop={() => onchoose('replace')}>{verb}</ConfirmButton>
       {/if}
       <button type="button" class={['button', { primary: !taken.same }]} onclick={() => onchoose('beside')}>Add as a new world</button>
     </div>

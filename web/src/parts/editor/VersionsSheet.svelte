@@ -3,6 +3,7 @@
   import type { Draft } from '../../lib/editor/draft.svelte';
   import { worldFiles } from '../../lib/editor/requests';
   import { moment } from '../../lib/figures';
+  import ConfirmButton from '../ConfirmButton.svelte';
   import Sheet from '../Sheet.svelte';
   import Comparison from './Comparison.svelte';
 
@@ -35,8 +36,14 @@
       {const { text } = $derived(earlier.value)}
       <Comparison {text} own={draft.text} label="The earlier text" />
       <div>
-        <button type="button" class="button primary" onclick={() => onrestore(text)}>{draft.unsaved ? 'Discard my changes and bring it back' : 'Bring it back'}</button>
-        <p class="editor-hint">It is saved at once. The version that is saved now becomes an earlier one.</p>
+        <ConfirmButton
+          class="button primary"
+          question={{
+            title: 'Bring back this version?',
+            text: `It is saved at once, and the version that is saved now becomes an earlier one.${draft.unsaved ? ' Your unsaved changes are deleted.' : ''}`,
+            verb: 'Bring it back',
+          }}
+          drop={() => onrestore(text)}>Bring it back</ConfirmButton>
       </div>
     {/if}
   </div>

@@ -7,6 +7,7 @@
   import { beginRun } from '../../lib/map/places';
   import { Travels } from '../../lib/map/travels.svelte';
   import { theme } from '../../lib/theme.svelte';
+  import ConfirmButton from '../ConfirmButton.svelte';
   import Column from '../reading/Column.svelte';
   import JoinIn from '../talks/JoinIn.svelte';
   import StageAndColumn from '../world/StageAndColumn.svelte';
@@ -45,9 +46,11 @@
     if (events.gaps > 0) untrack(() => void travels.load());
   });
 
-  function begin(): void {
+  const begin = (): Promise<void> => beginRun(world.name).then(() => travels.load());
+
+  function setOut(): void {
     failure = null;
-    beginRun(world.name).then(() => travels.load(), (error) => (failure = describeError(error)));
+    begin().catch((error: unknown) => (failure = describeError(error)));
   }
 </script>
 
@@ -59,8 +62,13 @@
         {#each lines as { move } (move.id)}<Scene world={world.name} {move} />{/each}
       {/snippet}
       {#snippet actions()}
-        {#if nobody || world.mayOperate}
-          <button type="button" class={['button', { primary: nobody }]} onclick={begin}>{nobody ? 'Set out' : 'Start over'}</button>
+        {#if nobody}
+          <button type="button" class="button primary" onclick={setOut}>Set out</button>
+        {:else if world.mayOperate}
+          <ConfirmButton
+            class="button"
+            question={{ title: 'Start the journeys over?', text: 'Every character goes home and sets out anew, for everybody who watches. Their journeys so far are no longer shown.', verb: 'Start over' }}
+            drop={begin}>Start over</ConfirmButton>
         {/if}
         {#if meeting}<JoinIn world={world.name} target={travels.joinTarget(meeting.slug)} where="at {meeting.place}" look="primary" />{/if}
       {/snippet}

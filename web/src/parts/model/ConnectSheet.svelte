@@ -16,6 +16,8 @@
   let failure = $state<string | null>(null);
   let isChoosing = $state(false);
   let isDisconnecting = $state(false);
+  /** Answers the question whether another provider may take the place of the one whose key is kept. */
+  let answerSwitch = $state<((isAgreed: boolean) => void) | null>(null);
   let limitsForm = $state<LimitsForm>();
   /** Counts the changes of the limits, after each of which the estimates are made again. */
   let limitChanges = $state(0);
@@ -70,7 +72,16 @@
     void worlds.changed();
   }
 
-  const connect = async (request: ConnectRequest): Promise<void> => show(await modelRequests.connect(request));
+  async function connect(request: ConnectRequest): Promise<void> {
+    const isSameProvider = request.provider === status?.current?.provider && (request.address?.trim() || null) === (status.current.address ?? null);
+    if (status?.keepsKey && !isSameProvider) {
+      const isAgreed = await new Promise<boolean>((resolve) => (answerSwitch = resolve));
+      answerSwitch = null;
+      if (!isAgreed) return;
+    }
+    await show(await modelRequests.connect(request));
+  }
+
   const disconnect = async (): Promise<void> => show(await modelRequests.disconnect());
   const areLimitsSaved = async (): Promise<boolean> => (await limitsForm?.finish()) ?? true;
 </script>
@@ -136,6 +147,14 @@
     drop={disconnect}
     describeFailure={reasonOf}
     onclose={() => (isDisconnecting = false)}
+  />
+{:else if answerSwitch}
+  <Confirm
+    title="Replace {status?.current?.model ?? 'the model'}?"
+    text="Once the other model is connected, the key for this one is deleted. No backup has a copy."
+    verb="Replace"
+    drop={async () => answerSwitch?.(true)}
+    onclose={() => answerSwitch?.(false)}
   />
 {/if}
 

@@ -4,6 +4,7 @@
   import { questions, type DeadLetter } from '../../lib/api/questions';
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime, plural } from '../../lib/format';
+  import ConfirmButton from '../ConfirmButton.svelte';
 
   let { worlds }: { worlds: readonly World[] } = $props();
 
@@ -13,8 +14,6 @@
   let letters = $state.raw<readonly DeadLetter[] | null>(null);
   let failure = $state<string | null>(null);
   let busy = $state(false);
-  /** An action that needs confirmation, since it can't be undone. */
-  let awaitingConfirmation = $state<string | null>(null);
 
   /** How often to poll for new dead letters. */
   const EVERY_MS = 4_000;
@@ -41,22 +40,17 @@
   }
 
   async function settle(action: 'replay' | 'drop', world: string, ids: string[] | 'all'): Promise<void> {
-    const what = `${world} ${ids}`;
-    if (action === 'drop' && awaitingConfirmation !== what) {
-      awaitingConfirmation = what;
-      return;
-    }
-    awaitingConfirmation = null;
-    busy = true;
-    try {
-      await questions.settleDeadLetters(action, world, ids);
-      await load();
-    } catch (error) {
-      failure = describe(error);
-    } finally {
-      busy = false;
-    }
+    await questions.settleDeadLetters(action, world, ids);
+    await load();
   }
+
+  async function replay(world: string, ids: string[] | 'all'): Promise<void> {
+    busy = true;
+    await settle('replay', world, ids).catch((error: unknown) => (failure = describe(error)));
+    busy = false;
+  }
+
+  const question = (title: string, text: string) => ({ title, text, verb: 'Drop', describeFailure: describe });
 </script>
 
 <section aria-labelledby="dead">
@@ -91,10 +85,12 @@
               </td>
               <td class="num">
                 {#if mine.has(letter.world)}
-                  <button type="button" class="button small" disabled={busy} aria-label="Replay the letter to {letter.inbox}" onclick={() => settle('replay', letter.world, [letter.id])}>Replay</button>
-                  <button type="button" class="button small" disabled={busy} aria-label="{awaitingConfirmation === `${letter.world} ${letter.id}` ? 'Really drop' : 'Drop'} the letter to {letter.inbox}" onclick={() => settle('drop', letter.world, [letter.id])}>
-                    {awaitingConfirmation === `${letter.world} ${letter.id}` ? 'Really drop it' : 'Drop'}
-                  </button>
+                  <button type="button" class="button small" disabled={busy} aria-label="Replay the letter to {letter.inbox}" onclick={() => replay(letter.world, [letter.id])}>Replay</button>
+                  <ConfirmButton
+                    disabled={busy}
+                    aria-label="Drop the letter to {letter.inbox}"
+                    question={question(`Drop the letter to ${letter.inbox}?`, 'It is deleted, and its event is never processed.')}
+                    drop={() => settle('drop', letter.world, [letter.id])}>Drop</ConfirmButton>
                 {/if}
               </td>
             </tr>
@@ -105,10 +101,11 @@
     {#if letters.length > SHOWN_MAX}<p class="soft">and {plural(letters.length - SHOWN_MAX, 'other')}</p>{/if}
     <p class="all">
       {#each [...new Set(letters.map((letter) => letter.world))].filter((world) => mine.has(world)) as world (world)}
-        <button type="button" class="button small" disabled={busy} onclick={() => settle('replay', world, 'all')}>Replay all of {world}</button>
-        <button type="button" class="button small" disabled={busy} onclick={() => settle('drop', world, 'all')}>
-          {awaitingConfirmation === `${world} all` ? `Really drop all of ${world}` : `Drop all of ${world}`}
-        </button>
+        <button type="button" class="button small" disabled={busy} onclick={() => replay(world, 'all')}>Replay all of {world}</button>
+        <ConfirmButton
+          disabled={busy}
+          question={question(`Drop all dead letters of ${world}?`, 'They are deleted, including any that are not listed here, and their events are never processed.')}
+          drop={() => settle('drop', world, 'all')}>Drop all of {world}</ConfirmButton>
       {/each}
     </p>
   {/if}

@@ -16,7 +16,7 @@
     world: World;
     reader: Reader<Line>;
     /** The latest error, which the column shows above its buttons. */
-    failure: string | null;
+    failure?: string | null;
     /** Content shown beside the note that says who writes the lines. */
     head?: Snippet;
     passage: Snippet<[Passage<Line>]>;
@@ -24,7 +24,7 @@
     silence: string | null;
     actions: Snippet;
   }
-  let { world, reader, failure = $bindable(), head, passage, silence, actions }: Props = $props();
+  let { world, reader, failure = $bindable(null), head, passage, silence, actions }: Props = $props();
 
   /** Within this distance of the end counts as being at the end. */
   const NEAR_PX = 48;

@@ -5,6 +5,7 @@
   import { me } from '../../lib/me.svelte';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import { gallery } from '../../lib/talks/gallery.svelte';
+  import ConfirmButton from '../ConfirmButton.svelte';
   import Sheet from '../Sheet.svelte';
   import Notebook from './notebook/Notebook.svelte';
 
@@ -45,9 +46,22 @@
     isCheckInKnown = true;
   }
 
+  /** The request has every field, so those that were not changed here are read again first. */
+  async function save(): Promise<void> {
+    const shown = acquaintance.checkIn;
+    await acquaintance.loadCheckIn();
+    const stored = acquaintance.checkIn;
+    if (shown && stored) {
+      if (reason === shown.reason) reason = stored.reason;
+      if (time === shown.time) time = stored.time;
+      if (perWeek === shown.per_week) perWeek = stored.per_week;
+    }
+    await acquaintance.allow(reason, time, perWeek);
+  }
+
   function allow(event: SubmitEvent): void {
     event.preventDefault();
-    void attempt(() => acquaintance.allow(reason, time, perWeek), 'They will write to you in your latest talk.');
+    void attempt(save, 'They will write to you in your latest talk.');
   }
 
   // A character who is identified by a slug has an id only after the notebook has loaded.
@@ -80,7 +94,10 @@
       <div class="row">
         <button type="submit" class="button">{acquaintance.checkIn ? 'Change it' : 'Allow it'}</button>
         {#if acquaintance.checkIn}
-          <button type="button" class="button" onclick={() => attempt(() => acquaintance.endCheckIns(), `${name} will no longer write first.`)}>End it</button>
+          <ConfirmButton
+            class="button"
+            question={{ title: `Should ${name} stop writing first?`, text: 'What you have set here is deleted.', verb: 'End it' }}
+            drop={() => attempt(() => acquaintance.endCheckIns(), `${name} will no longer write first.`)}>End it</ConfirmButton>
         {/if}
       </div>
       <p class="soft" role="status">{outcome?.failed ? '' : outcome?.text}</p>

@@ -30,7 +30,6 @@
   const live = untrack(() => new LiveWorld(world.name, world.stage === 'table'));
   let isStarting = $state(false);
   let inspected = $state.raw<Message | null>(null);
-  let failure = $state<string | null>(null);
 
   // Text comes first: the stage and its cast load once there is something to read, or it is clear that there is
   // nothing.
@@ -59,8 +58,8 @@
     {#if live.ready && world.mechanics.includes('grudges')}<Later as="sheet" load={quarrels} props={{ live }} />{/if}
   {/snippet}
   {#snippet column()}
-    <Column {world} reader={live.reader} {silence} bind:failure>
-      {#snippet head()}<TalkingNow {world} {live} onfailure={(text) => (failure = text)} />{/snippet}
+    <Column {world} reader={live.reader} {silence}>
+      {#snippet head()}<TalkingNow {world} {live} />{/snippet}
       {#snippet passage(one)}
         <ConversationPassage world={world.name} passage={one} conversation={live.conversation(one.thread)} onmessage={(message) => (inspected = message)} />
       {/snippet}

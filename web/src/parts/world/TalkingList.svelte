@@ -1,14 +1,14 @@
 <script lang="ts">
   import Ear from '@lucide/svelte/icons/ear';
   import X from '@lucide/svelte/icons/x';
-  import { ask, client, type World } from '../../lib/api/client';
-  import { describeError } from '../../lib/api/plain';
+  import type { World } from '../../lib/api/client';
   import { steady, tree } from '../../lib/conversations/tree';
   import { names } from '../../lib/format';
   import type { LiveWorld } from '../../lib/world/world.svelte';
+  import CloseButton from '../conversations/CloseButton.svelte';
 
   // The conversations that are going on, of which the user chooses one to listen to.
-  let { world, live, onfailure, onchosen }: { world: World; live: LiveWorld; onfailure: (text: string | null) => void; onchosen: () => void } = $props();
+  let { world, live, onchosen }: { world: World; live: LiveWorld; onchosen: () => void } = $props();
 
   let places: readonly string[] = [];
   const branches = $derived.by(() => {
@@ -16,11 +16,6 @@
     places = active.map(({ id }) => id);
     return tree(active);
   });
-
-  function close(id: string): void {
-    onfailure(null);
-    ask(client.POST('/api/conversations/{id}/close', { params: { path: { id } } })).catch((error) => onfailure(describeError(error)));
-  }
 </script>
 
 <ul class="rows">
@@ -32,9 +27,7 @@
         <span class="text"><span class="hidden-text">Listen to </span><b>{who}</b>{#if conversation.topic}<span class="soft">, {conversation.topic}</span>{/if}</span>
       </button>
       {#if world.mayOperate}
-        <button type="button" class="icon-button" aria-label="Close the conversation of {who}" title="Close this conversation" onclick={() => close(conversation.id)}>
-          <X size={16} aria-hidden="true" />
-        </button>
+        <CloseButton {conversation} class="icon-button" aria-label="Close the conversation of {who}" title="Close this conversation"><X size={16} aria-hidden="true" /></CloseButton>
       {/if}
     </li>
   {:else}

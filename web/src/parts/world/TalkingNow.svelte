@@ -3,7 +3,7 @@
   import { ACTIVE_MAX, type LiveWorld } from '../../lib/world/world.svelte';
   import Later from '../Later.svelte';
 
-  let { world, live, onfailure }: { world: World; live: LiveWorld; onfailure: (text: string | null) => void } = $props();
+  let { world, live }: { world: World; live: LiveWorld } = $props();
 
   const list = () => import('./TalkingList.svelte');
 
@@ -22,7 +22,7 @@
 {#if count > 0 || open}
   <details class="tables" bind:open>
     <summary bind:this={summary} class="figure">Talking now: {count < ACTIVE_MAX ? count : 'many'}</summary>
-    {#if open}<Later load={list} props={{ world, live, onfailure, onchosen: shut }} as="sheet" />{/if}
+    {#if open}<Later load={list} props={{ world, live, onchosen: shut }} as="sheet" />{/if}
   </details>
 {/if}
 

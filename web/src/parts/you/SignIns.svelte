@@ -4,23 +4,22 @@
   import { ago, fullTime } from '../../lib/format';
   import type { SignIn } from '../../lib/me.svelte';
   import { endOtherSignIns, endSignIn, signIns } from '../../lib/you/account';
+  import ConfirmButton from '../ConfirmButton.svelte';
 
   let all = $state.raw<readonly SignIn[] | null>(null);
   let failure = $state<string | null>(null);
   const others = $derived(all?.filter(({ current }) => !current) ?? []);
 
-  /** Runs an action, then reloads the list. */
-  async function after(end: () => Promise<void>): Promise<void> {
+  async function load(): Promise<void> {
     failure = null;
     try {
-      await end();
       all = await signIns();
     } catch (error) {
       failure = describe(error);
     }
   }
 
-  void after(() => Promise.resolve());
+  void load();
 
   const nameOf = ({ device, kind }: SignIn): string => device ?? (kind === 'browser' ? 'A browser' : 'A program');
 </script>
@@ -39,13 +38,19 @@
         {#if one.current}
           <span class="soft">here</span>
         {:else}
-          <button type="button" class="button small" aria-label="Sign out {nameOf(one)}" onclick={() => after(() => endSignIn(one))}>Sign out</button>
+          <ConfirmButton
+            aria-label="Sign out {nameOf(one)}"
+            question={{ title: `Sign out ${nameOf(one)}?`, text: 'It loses access to your account until it signs in again.', verb: 'Sign out' }}
+            drop={() => endSignIn(one).then(load)}>Sign out</ConfirmButton>
         {/if}
       </li>
     {/each}
   </ul>
   {#if others.length > 1}
-    <button type="button" class="button" onclick={() => after(() => endOtherSignIns())}>Sign out everywhere else</button>
+    <ConfirmButton
+      class="button"
+      question={{ title: 'Sign out everywhere else?', text: 'Your other browsers and programs lose access to your account until they sign in again.', verb: 'Sign out' }}
+      drop={() => endOtherSignIns().then(load)}>Sign out everywhere else</ConfirmButton>
   {/if}
 {/if}
 

@@ -4,6 +4,7 @@
   import { blankEntry, entryHolds, tokensOf } from '../../../lib/characters/lore';
   import { plural, count } from '../../../lib/format';
   import { type LoreEntry, uploadLorebook } from '../../../lib/characters/card';
+  import ConfirmButton from '../../ConfirmButton.svelte';
   import Fold from '../../Fold.svelte';
   import FileField from '../../you/FileField.svelte';
   import ListField from './ListField.svelte';
@@ -43,7 +44,8 @@
 
   function remove(entry: LoreEntry): void {
     entries.splice(entries.indexOf(entry), 1);
-    adder?.focus();
+    // The question has to close first, because it holds the focus.
+    setTimeout(() => adder?.focus());
   }
 
   async function attach([file]: File[]): Promise<void> {
@@ -79,7 +81,10 @@
       <label><input type="checkbox" bind:checked={entry.enabled} /> Use this entry</label>
       <label><input type="checkbox" bind:checked={entry.constant} /> Use it always, without a key</label>
       {#if entry.options}<LoreOptions bind:options={entry.options} />{/if}
-      <button type="button" class="button small" onclick={() => remove(entry)}>Remove this entry</button>
+      <ConfirmButton
+        asks={wordsOf(entry) !== ''}
+        question={{ title: 'Remove this entry?', text: `“${titleOf(entry)}” is taken out. The card changes when you save.`, verb: 'Remove' }}
+        drop={() => remove(entry)}>Remove this entry</ConfirmButton>
     </Fold>
   {/each}
 </div>

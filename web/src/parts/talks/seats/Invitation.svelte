@@ -3,6 +3,7 @@
   import { describeError } from '../../../lib/api/plain';
   import { me } from '../../../lib/me.svelte';
   import { invitationLinks, rooms, settledLinks } from '../../../lib/talks/rooms';
+  import ConfirmButton from '../../ConfirmButton.svelte';
   import SharedLink from '../../SharedLink.svelte';
   import SharingQuestion from './SharingQuestion.svelte';
 
@@ -17,9 +18,11 @@
   }
   let { room, isOut, share, onchange }: Props = $props();
 
+  const ENDS = 'The present link stops working for everybody who has it. Whoever has a seat keeps it.';
+
   let link = $state(untrack(() => (isOut ? invitationLinks.get(room) : undefined)));
   let isSettled = $derived(link !== undefined && settledLinks.has(link));
-  let renewer: HTMLElement | undefined = $state();
+  let buttons: HTMLElement | undefined = $state();
   let outcome = $state<string | null>(null);
   let failure = $state<string | null>(null);
 
@@ -39,8 +42,10 @@
     if (link !== undefined) settledLinks.add(link);
     isSettled = true;
     await tick();
-    renewer?.focus();
+    focusRenewer();
   }
+
+  const focusRenewer = (): void => buttons?.querySelector('button')?.focus();
 
   async function change(request: (room: string) => Promise<unknown>, done: string): Promise<void> {
     outcome = failure = null;
@@ -49,7 +54,8 @@
       link = invitationLinks.get(room);
       outcome = done;
       onchange(link !== undefined);
-      renewer?.focus();
+      await tick();
+      focusRenewer();
     } catch (error) {
       failure = describeError(error);
     }
@@ -69,12 +75,15 @@
   {/if}
   <p class="soft" role="status">{outcome ?? standing}</p>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-  <div class="row">
-    <button type="button" class="button small" bind:this={renewer} onclick={() => change(rooms.renewInvitation, 'This is the new link. Earlier ones no longer work.')}>
-      Make a new link
-    </button>
+  <div class="row" bind:this={buttons}>
+    <ConfirmButton
+      asks={isOut}
+      question={{ title: 'Replace the invitation link?', text: ENDS, verb: 'Replace' }}
+      drop={() => change(rooms.renewInvitation, 'This is the new link. Earlier ones no longer work.')}>Make a new link</ConfirmButton>
     {#if isOut}
-      <button type="button" class="button small" onclick={() => change(rooms.revokeInvitation, 'The link no longer works. Whoever has a seat keeps it.')}>Revoke it</button>
+      <ConfirmButton
+        question={{ title: 'Revoke the invitation link?', text: ENDS, verb: 'Revoke' }}
+        drop={() => change(rooms.revokeInvitation, 'The link no longer works. Whoever has a seat keeps it.')}>Revoke it</ConfirmButton>
     {/if}
   </div>
 {/if}

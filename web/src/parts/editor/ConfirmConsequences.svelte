@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Draft } from '../../lib/editor/draft.svelte';
   import { type Consequence, sentence } from '../../lib/editor/requests';
-  import Sheet from '../Sheet.svelte';
+  import Confirm from '../Confirm.svelte';
 
   // Says who would lose what, before a text is saved. The operator can say that a character or a fact is an earlier one.
 
@@ -23,25 +23,25 @@
   }
 </script>
 
-<Sheet title="Before you save" about="People have talks, notes or saves that this change concerns." {onclose}>
-  <div class="editor-stack">
-    <ul bind:this={list} tabindex="-1" aria-label="Consequences" aria-live="polite" aria-busy={isBusy}>
-      {#each draft.consequences as { message, choice }}
-        <li>
-          <p>{sentence(message)}</p>
-          {#if choice}<button type="button" class="button small" disabled={isBusy} onclick={() => choose(choice)}>{choice.label}</button>{/if}
-        </li>
-      {:else}
-        <li>{draft.problems.length > 0 ? 'The text has a problem now: go back and correct it.' : 'Now nobody loses anything.'}</li>
-      {/each}
-    </ul>
-    <div class="editor-row">
-      <button type="button" class="button primary" disabled={isBusy || draft.problems.length > 0} onclick={onsave}>Save it like this</button>
-      <button type="button" class="button" onclick={onclose}>Go back</button>
-    </div>
-    <p class="editor-lead">The version that you replace stays under Earlier versions.</p>
-  </div>
-</Sheet>
+<Confirm
+  title="Before you save"
+  text="People have talks, notes or saves that this change concerns. The version that you replace stays under Earlier versions."
+  verb="Save it like this"
+  isHeld={isBusy || draft.problems.length > 0}
+  drop={async () => onsave()}
+  {onclose}
+>
+  <ul bind:this={list} tabindex="-1" aria-label="Consequences" aria-live="polite" aria-busy={isBusy}>
+    {#each draft.consequences as { message, choice }}
+      <li>
+        <p>{sentence(message)}</p>
+        {#if choice}<button type="button" class="button small" disabled={isBusy} onclick={() => choose(choice)}>{choice.label}</button>{/if}
+      </li>
+    {:else}
+      <li>{draft.problems.length > 0 ? 'The text has a problem now: go back and correct it.' : 'Now nobody loses anything.'}</li>
+    {/each}
+  </ul>
+</Confirm>
 
 <style>
   ul {
