@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
 import { agree, goTo, newcomer, press, sitDown } from './guest.mjs';
-import { faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
+import { faultsOf, openBrowser, QUIET, Server } from './support.mjs';
 
 let server;
 let browser;
 before(async () => {
-  [server, browser] = await Promise.all([Server.start(['companions'], [], QUIET), openBrowser()]);
+  [server, browser] = await Promise.all([Server.start(['companions', 'friends'], ['--no-start'], QUIET), openBrowser()]);
 });
 after(async () => {
   await browser?.close();
@@ -16,10 +16,10 @@ after(async () => {
 });
 
 test('neither a double click nor a doubled or held Enter agrees to a question', async () => {
-  const page = await visit(browser, server.url);
-  const letter = { id: '1', world: 'companions', inbox: 'mind', reason: 'unreadable', at: '2026-01-01T00:00:00Z' };
+  const page = await newcomer(browser, server);
+  const letter = { id: '1', world: 'friends', inbox: 'mind', reason: 'unreadable', at: '2026-01-01T00:00:00Z' };
   let drops = 0;
-  await page.route('**/api/dead-letters?*', (route) => route.fulfill({ json: { items: [letter], nextCursor: null } }));
+  await page.route('**/api/dead-letters?world=friends', (route) => route.fulfill({ json: { items: [letter], nextCursor: null } }));
   await page.route('**/api/dead-letters/drop*', (route) => route.fulfill({ json: { count: ++drops } }));
   await page.clock.install();
   await page.goto(`${server.url}/ops`);
@@ -75,7 +75,7 @@ test('a talk with an edited greeting or a note is listed before its first line, 
   await page.context().close();
 });
 
-test('a form sends only the fields that were changed in it', async () => {
+test('a form leaves the fields that were not changed in it as another tab has saved them', async () => {
   const page = await newcomer(browser, server);
   await page.goto(`${server.url}/you`);
   await press(page, 'Make a persona');
@@ -83,10 +83,17 @@ test('a form sends only the fields that were changed in it', async () => {
   await press(page, 'Create persona');
   await press(page, 'Edit the persona Vex');
   await page.getByLabel('Who you are').fill('A smuggler.');
+  const other = await page.context().newPage();
+  await other.goto(page.url());
+  await press(other, 'Edit the persona Vex');
+  await other.getByLabel('Your name as this persona').fill('Wren');
 
-  const patch = page.waitForRequest((request) => request.method() === 'PATCH');
-  await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
+  for (const one of [other, page]) {
+    await one.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
+    await one.getByRole('dialog').waitFor({ state: 'detached' });
+  }
 
-  assert.deepEqual((await patch).postDataJSON(), { description: 'A smuggler.' });
+  const [{ name, description }] = (await (await page.request.get(`${server.url}/me/personas`)).json()).items;
+  assert.deepEqual([name, description], ['Wren', 'A smuggler.']);
   await page.context().close();
 });

@@ -163,7 +163,7 @@ test('every save is listed with what it holds, also that of a guest who has sign
   await press(page, 'Save');
   await saves.getByText('2 lines, saved').waitFor();
   await page.goto(`${server.url}/you`);
-  await press(page, 'Sign in');
+  await press(page, 'I have an account');
   await signIn(page, member.username, PASSWORD);
   await page.getByRole('button', { name: 'Sign out', exact: true }).waitFor();
 
