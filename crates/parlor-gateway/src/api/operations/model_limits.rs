@@ -36,26 +36,32 @@ pub(crate) struct LimitValues {
 }
 
 /// The limits to change, as in `LimitValues`. One that is left out stays as it is, and null selects its default.
-#[derive(Debug, Default, Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schema(example = json!({"callsPerDayMax": 500}))]
 pub(crate) struct LimitChanges {
     /// The maximum number of tokens in a prompt.
+    #[serde(default)]
     #[schema(value_type = Option<u32>)]
     context_tokens_max: LimitChange<u32>,
     /// The maximum number of tokens in a reply.
+    #[serde(default)]
     #[schema(value_type = Option<u32>)]
     reply_tokens_max: LimitChange<u32>,
     /// 0 to 2.
+    #[serde(default)]
     #[schema(value_type = Option<f64>)]
     temperature: LimitChange<f64>,
     /// The maximum number of calls per day.
+    #[serde(default)]
     #[schema(value_type = Option<u64>)]
     calls_per_day_max: LimitChange<u64>,
     /// The maximum number of tokens per day.
+    #[serde(default)]
     #[schema(value_type = Option<u64>)]
     tokens_per_day_max: LimitChange<u64>,
     /// Whether the model checks every line for signs of danger.
+    #[serde(default)]
     #[schema(value_type = Option<bool>)]
     check_every_line: LimitChange<bool>,
 }
