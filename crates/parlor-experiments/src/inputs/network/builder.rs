@@ -7,7 +7,7 @@ use super::{
     is_space_or_invisible, normalized_name,
 };
 use indexmap::IndexSet;
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use unicode_normalization::UnicodeNormalization;
 
 #[derive(Debug, Default)]
@@ -177,7 +177,7 @@ pub(super) struct Nodes {
 
 impl Nodes {
     pub(super) fn add(&mut self, id: &str, label: Option<String>) {
-        let label = label.filter(|label| !label.trim().is_empty());
+        let label = label.filter(|label| !label.chars().all(is_space_or_invisible));
         self.listed.push((id.to_owned(), label));
     }
 
@@ -186,15 +186,23 @@ impl Nodes {
         self,
         graph: &mut GraphBuilder,
     ) -> Result<HashMap<String, u32>, String> {
-        let labels: HashSet<&str> = self
-            .listed
-            .iter()
+        let labels: Vec<_> = (self.listed.iter())
             .filter_map(|(_, label)| label.as_deref())
             .collect();
-        let is_labelled = labels.len() == self.listed.len();
-        if !is_labelled && !labels.is_empty() {
-            let note = "some labels are missing or repeated, so accounts are called by their ids";
+        let repeated = first_repeated_name(labels.iter().copied());
+        let is_labelled = repeated.is_none() && labels.len() == self.listed.len();
+        if let Some((one, other)) = repeated {
+            graph.notes.push(format!(
+                "the labels '{one}' and '{other}' are the same name, so accounts are called by their ids"
+            ));
+        } else if !is_labelled && !labels.is_empty() {
+            let note = "some labels are missing, so accounts are called by their ids";
             graph.notes.push(note.to_owned());
+        }
+        if !is_labelled {
+            // A node may be listed twice under exactly the same id.
+            let ids: IndexSet<_> = self.listed.iter().map(|(id, _)| id.as_str()).collect();
+            check_distinct_names("nodes", ids)?;
         }
 
         let mut indices = HashMap::with_capacity(self.listed.len());
@@ -203,9 +211,7 @@ impl Nodes {
             let index = graph
                 .account(name)
                 .map_err(|problem| format!("the account '{id}' {problem}"))?;
-            // `ids` has to stay parallel to `names`, in which two labels may have been normalized to the same name.
-            let is_new_account = index as usize == graph.ids.len();
-            if is_labelled && is_new_account {
+            if is_labelled {
                 graph.ids.push(id.clone());
             }
             indices.insert(id, index);
@@ -232,6 +238,32 @@ impl Nodes {
         }
         Ok(())
     }
+}
+
+/// The first two texts that would name the same account, because they differ at most in the space around them or in
+/// their Unicode normalization.
+fn first_repeated_name<'a>(texts: impl IntoIterator<Item = &'a str>) -> Option<(&'a str, &'a str)> {
+    let mut by_name = foldhash::HashMap::default();
+    texts.into_iter().find_map(|text| {
+        let name = normalized_name(text.trim_matches(is_space_or_invisible));
+        // An empty name is refused when its account is added.
+        if name.is_empty() {
+            return None;
+        }
+        Some((by_name.insert(name, text)?, text))
+    })
+}
+
+/// Fails if two of the nodes, rows or columns (`what`) that a file lists would become one account.
+pub(super) fn check_distinct_names<'a>(
+    what: &str,
+    texts: impl IntoIterator<Item = &'a str>,
+) -> Result<(), String> {
+    first_repeated_name(texts).map_or(Ok(()), |(one, other)| {
+        Err(format!(
+            "its {what} '{one}' and '{other}' have the same name: rename one of them, or merge them if they are one account"
+        ))
+    })
 }
 
 fn account_of_node(indices: &HashMap<String, u32>, id: &str) -> Result<u32, String> {

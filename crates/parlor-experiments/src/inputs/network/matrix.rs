@@ -1,6 +1,6 @@
 //! Reads adjacency matrices: a row and a column for each account, with or without names.
 
-use super::builder::GraphBuilder;
+use super::builder::{GraphBuilder, check_distinct_names};
 use super::cells::{is_missing, plain, weight};
 use super::columns::is_blank;
 use super::rows::{TableRow, TableText};
@@ -52,6 +52,7 @@ impl MatrixLayout {
                          with its account's name or id, and write the same above that account's column";
             return Err(message.to_owned());
         }
+        check_distinct_names("columns", self.names.iter().map(String::as_str))?;
         graph.is_numbered = !self.has_headings && !self.has_row_labels;
         graph.ends = Some(["the rows", "the columns"].map(str::to_owned));
         graph.notes.extend(self.note.clone());
@@ -59,6 +60,7 @@ impl MatrixLayout {
         let mut rows = table.rows();
         let mut is_heading = self.has_headings;
         let mut names_in_order = self.names.iter();
+        let mut row_names = Vec::new();
         let mut missing_count = 0;
         while let Some(TableRow {
             line, cells: row, ..
@@ -85,6 +87,7 @@ impl MatrixLayout {
             } else {
                 label
             };
+            row_names.extend(name.map(str::to_owned));
             let follower = graph
                 .account(&plain(name.unwrap_or_default()))
                 .map_err(error_at)?;
@@ -92,6 +95,8 @@ impl MatrixLayout {
                 .read_cells(follower, cells, is_mutual, graph, location)
                 .map_err(error_at)?;
         }
+
+        check_distinct_names("rows", row_names.iter().map(String::as_str))?;
 
         if missing_count > 0 {
             graph

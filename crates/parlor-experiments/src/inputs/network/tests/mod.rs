@@ -135,6 +135,51 @@ fn self_follows_are_skipped_with_a_note() {
 }
 
 #[test]
+fn listed_accounts_whose_names_differ_invisibly_never_become_one() {
+    for (one, other) in [
+        ("Ann", "Ann "),
+        ("Zo\u{eb}", "Zoe\u{308}"),
+        ("Ann", "Ann\u{200b}"),
+    ] {
+        for labelled in [
+            format!(
+                "graph [ directed 1 node [ id 1 label \"{one}\" ] node [ id 2 label \"{other}\" ] \
+                 node [ id 3 label \"Cy\" ] edge [ source 1 target 3 ] edge [ source 3 target 2 ] ]"
+            ),
+            format!("*Vertices 3\n1 \"{one}\"\n2 \"{other}\"\n3 Cy\n*Arcs\n1 3\n3 2\n"),
+        ] {
+            let list = parse(&labelled);
+            assert_eq!(pairs(&list), [("1", "3"), ("3", "2")]);
+            assert!(
+                list.notes[0].contains("are the same name"),
+                "{:?}",
+                list.notes
+            );
+        }
+
+        let graphml = format!(
+            "<graphml><graph><node id='{one}'/><node id='{other}'/><node id='Cy'/>\
+             <edge source='{one}' target='Cy'/></graph></graphml>"
+        );
+        let error_of = |text: &str| read(text.as_bytes()).map(|list| list.names).unwrap_err();
+        assert!(error_of(&graphml).contains("have the same name"));
+
+        // The cells of a table are trimmed before it is recognised as a matrix.
+        let cause = if other.trim() == one {
+            "not the same accounts"
+        } else {
+            "have the same name"
+        };
+        for matrix in [
+            format!(",\"{one}\",\"{other}\",Cy\n\"{one}\",0,0,1\n\"{other}\",1,0,0\nCy,0,1,0\n"),
+            format!("\"{one}\",\"{other}\",Cy\n0,0,1\n1,0,0\n0,1,0\n"),
+        ] {
+            assert!(error_of(&matrix).contains(cause), "{matrix}");
+        }
+    }
+}
+
+#[test]
 fn graphs_of_other_programs_are_read() {
     for (text, right) in [
         (
