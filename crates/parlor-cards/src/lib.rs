@@ -32,7 +32,7 @@ pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::entry_options::LoreEntryOptions;
 pub use lore::entry_text::LoreEntryText;
 pub use lore::file::Lorebook;
-pub use macros::{MacroAllowance, MacroValues, SharedMacros, with_names};
+pub use macros::{MacroAllowance, MacroNames, MacroValues, SharedMacros, with_names};
 pub use members::Members;
 pub use picture::{Media, Picture};
 pub use png::{BASE64, into_png, plain_picture};

@@ -2,7 +2,7 @@
 
 use super::limits::{GREETINGS_MAX, TEXT_BYTES_MAX};
 use super::lore::{Book, LoreBudget};
-use super::macros::IgnoredMacros;
+use super::macros::{IgnoredMacros, MacroNames};
 use super::{Card, CardFields};
 use parlor_model::generation::tokens::estimate;
 use parlor_model::text::name::NAME_CHARS_MAX;
@@ -118,6 +118,13 @@ impl Card {
             }
         }
         notes
+    }
+
+    /// The names in the macros of the card's texts and its lore.
+    pub fn macro_names(&self) -> MacroNames {
+        let fields = self.fields();
+        let book = self.book();
+        MacroNames::of(used_texts(&fields, book.as_deref()))
     }
 
     pub(super) fn warn_of_texts(&mut self) {

@@ -9,6 +9,7 @@ pub mod confinement;
 pub mod footprint;
 pub mod identity;
 pub mod located;
+mod macro_names;
 pub mod own;
 pub mod packing;
 pub mod references;

@@ -1,7 +1,8 @@
-//! What `parlor check` and the editor say about a valid world: whether its mystery can be solved, and what gives its
-//! secrets away.
+//! What `parlor check` and the editor say about a valid world: whether its mystery can be solved, what gives its
+//! secrets away, and which of its macros refer to nothing.
 
 use super::located::{self, PointedProblem};
+use super::macro_names::unknown_names;
 use parlor_engine::plot::{CaseProof, leaked_secrets};
 use parlor_model::files::file_problem::FileProblem;
 use parlor_world::World;
@@ -10,6 +11,8 @@ use parlor_world::World;
 pub struct PlotReview {
     /// Why a mystery whose facts name suspects can't be solved. They fail a check, but don't keep the world from running.
     pub flaws: Vec<FileProblem>,
+    /// The macros that refer to nothing. They fail a check like flaws, but give no solution away.
+    pub unknown_names: Vec<FileProblem>,
     pub warnings: Vec<String>,
     pub notes: Vec<String>,
     /// Says that the mystery can be solved, if it can.
@@ -38,6 +41,7 @@ impl PlotReview {
         if !proof.is_attempted {
             review.treat_flaws_as_warnings();
         }
+        review.unknown_names = located::locate(text, file, unknown_names(world, text));
         if let Some(solution) = proof.solution {
             review.proved = Some(solution.summary());
             review.solution = solution.in_words(world);
@@ -68,10 +72,14 @@ impl PlotReview {
     }
 
     pub fn treat_flaws_as_warnings(&mut self) {
-        let flaws = self.flaws.drain(..).map(|flaw| {
-            let help = flaw.help.unwrap_or_default();
-            format!("line {}: {} ({help})", flaw.line, flaw.message)
-        });
+        let flaws = self
+            .flaws
+            .drain(..)
+            .chain(self.unknown_names.drain(..))
+            .map(|flaw| {
+                let help = flaw.help.unwrap_or_default();
+                format!("line {}: {} ({help})", flaw.line, flaw.message)
+            });
         self.warnings.splice(..0, flaws);
     }
 }

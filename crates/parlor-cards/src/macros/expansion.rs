@@ -246,10 +246,7 @@ impl<'a> MacroExpansion<'a> {
             return false;
         }
 
-        let is_negated = self.source.get(condition).starts_with('!');
-        let condition = self
-            .source
-            .trim(&(condition.start + usize::from(is_negated)..condition.end));
+        let (is_negated, condition) = self.source.split_negation(condition);
         let value = match self.source.named_by(&condition) {
             Some(meaning) => self.capture(|inner| inner.write_macro(meaning, tag)),
             None => self.argument(&condition),

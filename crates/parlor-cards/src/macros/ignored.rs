@@ -47,22 +47,11 @@ impl IgnoredMacros {
 
     /// Records the unknown and unsupported macros of a text, and whether it uses variables. Comments are skipped.
     fn look_at(&mut self, source: &MacroText<'_>) {
-        // The offsets of `{{else}}` and of closing tags that belong to a block.
-        let mut block_tags = BTreeSet::new();
-        let mut comment_end = 0;
         let mut condition_end = 0;
-
-        for tag in source.tags() {
-            if tag.span.start < comment_end || block_tags.remove(&tag.span.start) {
-                continue;
-            }
-            if let Some(block) = source.block_of(&tag) {
-                block_tags.extend([block.body.end, block.closing.start]);
-            }
-
+        source.for_each_macro(|tag, meaning| {
             let written = source.get(&tag.inner);
             let name = &written[..usize::from(tag.keeps_space) + tag.name.len()];
-            match source.meaning(&tag) {
+            match meaning {
                 None if tag.span.start < condition_end => {
                     add(&mut self.unknown_in_conditions, name)
                 }
@@ -76,10 +65,9 @@ impl IgnoredMacros {
                         .trim_start_matches(['!', ' '])
                         .starts_with(['.', '$']);
                 }
-                Some(Macro::Nothing) => comment_end = source.end_of(&tag),
                 Some(_) => {}
             }
-        }
+        });
     }
 }
 

@@ -3,6 +3,7 @@
 use super::syntax::{COMMENT, MacroSpan, MacroTag, MacroText};
 use super::variables::{VariableOperation, VariableScope};
 use chrono::FixedOffset;
+use std::collections::BTreeSet;
 
 const DICE_MAX: u32 = 100;
 const TIME: &str = "%-I:%M %p";
@@ -72,6 +73,34 @@ impl MacroText<'_> {
             (name, None) => without_argument(name),
             (_, Some(argument)) => self.with_argument(tag, argument.clone()),
         }
+    }
+
+    /// Visits each macro with its meaning. Comments' contents and the later tags of blocks are skipped.
+    pub(super) fn for_each_macro(&self, mut visit: impl FnMut(&MacroTag, Option<Macro>)) {
+        // The offsets of `{{else}}` and of closing tags that belong to a block.
+        let mut block_tags = BTreeSet::new();
+        let mut comment_end = 0;
+        for tag in self.tags() {
+            if tag.span.start < comment_end || block_tags.remove(&tag.span.start) {
+                continue;
+            }
+            if let Some(block) = self.block_of(&tag) {
+                block_tags.extend([block.body.end, block.closing.start]);
+            }
+
+            let meaning = self.meaning(&tag);
+            if matches!(meaning, Some(Macro::Nothing)) {
+                comment_end = self.end_of(&tag);
+            }
+            visit(&tag, meaning);
+        }
+    }
+
+    /// Returns whether a condition begins with `!`, and the rest of it.
+    pub(super) fn split_negation(&self, condition: &MacroSpan) -> (bool, MacroSpan) {
+        let is_negated = self.get(condition).starts_with('!');
+        let rest = condition.start + usize::from(is_negated)..condition.end;
+        (is_negated, self.trim(&rest))
     }
 
     /// What a condition stands for if it is the bare name of a variable or a macro.

@@ -8,11 +8,13 @@ mod allowance;
 mod expansion;
 mod ignored;
 mod meaning;
+mod names;
 mod syntax;
 mod variables;
 
 pub use allowance::MacroAllowance;
 pub(super) use ignored::IgnoredMacros;
+pub use names::MacroNames;
 
 use super::limits::TEXT_BYTES_MAX;
 use chrono::{DateTime, FixedOffset};

@@ -91,6 +91,7 @@ async fn check_file(
         review.hide_solution("--solution prints the details, which give it away");
     }
     print_remarks(name, &world, &review);
+    review.flaws.append(&mut review.unknown_names);
 
     let mut consequence_count = 0;
     if let Some(store) = store {
