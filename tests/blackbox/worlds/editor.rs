@@ -250,7 +250,11 @@ async fn a_saved_form_change_runs_at_once_keeps_the_rest_of_the_file_and_can_be_
     let dir = tempfile::tempdir().unwrap();
     parlor(dir.path(), &["new", "teahouse"]).await;
     let path = dir.path().join("teahouse.toml");
-    let original = fs::read_to_string(&path).unwrap().replace('\n', "\r\n");
+    // A file that was written by hand may have no slug, which the rename then has to add.
+    let original = fs::read_to_string(&path)
+        .unwrap()
+        .replace("slug = \"bo\"\n", "")
+        .replace('\n', "\r\n");
     fs::write(&path, &original).unwrap();
     let (_server, api) = up(dir.path(), &["teahouse.toml"]).await;
 

@@ -18,10 +18,12 @@ use parlor_model::Slug;
 use parlor_model::text::with_thousands_separators;
 use parlor_ports::PortResult;
 use parlor_ports::store::{ConversationFilter, WorldFileStore};
-use parlor_ports::world_records::{OutlinedCharacter, OutlinedFact, WorldOutline, WorldStakes};
+use parlor_ports::world_records::{
+    CharacterStakes, OutlinedCharacter, OutlinedFact, WorldOutline, WorldStakes,
+};
 use parlor_world::plot::{Fact, FactSecrecy};
 use parlor_world::{Character, Origin, World};
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -112,23 +114,60 @@ pub async fn outline_from_talks(
     world: &World,
     now: DateTime<Utc>,
 ) -> PortResult<WorldOutline> {
-    let catalogue = store.catalogue(&world.name).await?;
-    let cast = store
-        .character_stakes(&world.name)
+    let cast = stakes_without_character(store, world)
         .await?
         .into_keys()
-        .filter(|slug| {
-            // The slug of a character from a chat world's catalogue is an id.
-            let was_in_file = slug.as_str().parse::<Uuid>().is_err()
-                && catalogue.iter().all(|listed| listed.slug != *slug);
-            was_in_file && world.character(slug).is_none()
-        })
         .map(|slug| outlined(&Character::new(slug.clone(), slug.as_str())));
     let earlier = WorldOutline {
         cast: cast.collect(),
         ..WorldOutline::default()
     };
     Ok(outline_of(world, &earlier, now))
+}
+
+/// What people have with the characters that were in a world's file and no longer are.
+async fn stakes_without_character(
+    store: &dyn WorldFileStore,
+    world: &World,
+) -> PortResult<BTreeMap<Slug, CharacterStakes>> {
+    let catalogue = store.catalogue(&world.name).await?;
+    let mut stakes = store.character_stakes(&world.name).await?;
+    stakes.retain(|slug, _| {
+        // The slug of a character from a chat world's catalogue is an id.
+        let was_in_file = slug.as_str().parse::<Uuid>().is_err()
+            && catalogue.iter().all(|listed| listed.slug != *slug);
+        was_in_file && world.character(slug).is_none()
+    });
+    Ok(stakes)
+}
+
+/// One sentence, with the remedy, for each character who has talks but has left the world's file. `earlier` is the
+/// outline that the store had before this version.
+pub async fn stranded_talks(
+    store: &dyn WorldFileStore,
+    world: &World,
+    earlier: &WorldOutline,
+) -> PortResult<Vec<String>> {
+    let has_left = |who: &OutlinedCharacter| world.character(&who.slug).is_none();
+    // Counting reads whole tables, so it is skipped if the outline shows that nobody has ever left.
+    if !earlier.cast.is_empty() && !earlier.cast.iter().any(has_left) {
+        return Ok(Vec::new());
+    }
+
+    let stakes = stakes_without_character(store, world).await?;
+    Ok(stakes
+        .into_iter()
+        .filter(|(_, stakes)| stakes.talks > 0)
+        .map(|(slug, stakes)| {
+            let outlined = earlier.cast.iter().find(|who| who.slug == slug);
+            let name = outlined.map_or(slug.as_str(), |who| who.name.as_str());
+            format!(
+                "'{name}' has left the world's file, so {} can't go on with this character. Nothing was deleted: if you \
+                 have renamed the character, add the line slug = \"{slug}\" under its name",
+                counted(stakes.talks, "talk", "talks")
+            )
+        })
+        .collect())
 }
 
 fn outlined(who: &Character) -> OutlinedCharacter {

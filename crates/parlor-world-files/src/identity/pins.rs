@@ -1,11 +1,11 @@
 //! The changes that write identities into a world's text.
 
 use super::{WorldIdentities, file_cast};
-use crate::references;
+use crate::{located, references, text_changes};
 use parlor_model::Slug;
 use parlor_ports::world_records::WorldOutline;
 use parlor_runtime::ids::random_id;
-use parlor_services::world_editor::FormChange;
+use parlor_services::world_editor::{FormChange, WORLD_TEXT_BYTES_MAX};
 use parlor_world::World;
 use serde_json::{Value, json};
 use std::collections::HashSet;
@@ -22,6 +22,25 @@ pub fn for_new_world(world: &World, document: &Value) -> Vec<FormChange> {
         &WorldIdentities::as_written(world),
         &empty_outline,
     )
+}
+
+/// Pins each character whose table has no `slug` to the one in `identities`.
+pub fn for_missing_slugs(document: &Value, identities: &WorldIdentities) -> Vec<FormChange> {
+    (identities.cast.iter().enumerate())
+        .filter(|(index, _)| document["characters"][*index].get("slug").is_none())
+        .map(|(index, slug)| FormChange::Set(slug_pointer(index), json!(slug)))
+        .collect()
+}
+
+/// The text of a world with a `slug` for each character, so that renaming one keeps its talks. A text that would become
+/// too long for the page is returned unchanged.
+pub fn text_with_slugs(world: &World, text: &str) -> String {
+    let document = located::document_of(text).unwrap_or_default();
+    let changes = for_missing_slugs(&document, &WorldIdentities::as_written(world));
+    text_changes::apply(text, &changes)
+        .ok()
+        .filter(|pinned| pinned.len() <= WORLD_TEXT_BYTES_MAX)
+        .unwrap_or_else(|| text.to_owned())
 }
 
 /// Pins what is new in a version, and what would otherwise get another identity. The rest of the text stays as it is.

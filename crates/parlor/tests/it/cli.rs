@@ -91,6 +91,92 @@ fn a_new_world_passes_the_check_and_plays() {
 }
 
 #[test]
+fn every_world_that_a_command_writes_gives_each_character_a_slug() {
+    let dir = dir();
+    fs::write(
+        dir.path().join("orla.json"),
+        r#"{"name": "Orla", "description": "A pilot."}"#,
+    )
+    .unwrap();
+    assert!(
+        parlor(dir.path(), &["world", "export", "friends"])
+            .status
+            .success()
+    );
+
+    for (arguments, file) in [
+        ("new plain", "plain.toml"),
+        ("new chat --chat", "chat.toml"),
+        ("new cards --cards orla.json", "cards/cards.toml"),
+        ("new copy --copy hogwarts", "copy/copy.toml"),
+        ("world import friends.world.zip", "friends/friends.toml"),
+    ] {
+        let written = parlor(dir.path(), &Vec::from_iter(arguments.split(' ')));
+        assert!(written.status.success(), "{}", text(&written.stderr));
+        let world = fs::read_to_string(dir.path().join(file)).unwrap();
+        let document = parlor_world_files::located::document_of(&world).unwrap();
+        for character in document["characters"].as_array().unwrap() {
+            assert!(character["slug"].is_string(), "{arguments}: {character}");
+        }
+        assert!(parlor(dir.path(), &["check", file]).status.success());
+    }
+}
+
+#[test]
+fn a_macro_that_refers_to_nothing_fails_the_check_but_the_world_still_plays() {
+    let dir = dir();
+    let card = r#"{"name": "Bo", "description": "He has {{getvar::ales}} ales."}"#;
+    fs::write(dir.path().join("bo.json"), card).unwrap();
+    let check = |keys: &str| {
+        let world = format!(
+            "[world]\nname = 'inn'\n[mechanics]\nexchange_limit.max = 2\n[values]\ncoins = {{ start = 6 }}\n\
+             [[characters]]\nname = 'Ada'\n[[characters]]\nname = 'Bo'\n{keys}\n"
+        );
+        fs::write(dir.path().join("inn.toml"), world).unwrap();
+        parlor(dir.path(), &["check", "inn.toml"])
+    };
+
+    for keys in [
+        "persona = '{{getvar::coins}} {{ getvar:: coins }} {{#if .coins}}rich{{else}}poor{{/if}}'",
+        "persona = '{{setvar::mood::grim}}'\ngreeting = 'I am {{getvar::mood}}, {{user}}.'",
+        "persona = '{{// {{getvar::conis}} }}'",
+    ] {
+        let checked = check(keys);
+        assert!(
+            checked.status.success(),
+            "{keys}: {}",
+            text(&checked.stderr)
+        );
+    }
+    for (keys, message) in [
+        (
+            "persona = '{{getvar::coin}}'",
+            "inn.toml:11:11: a macro reads 'coin'",
+        ),
+        ("greeting = '{{.coin}}'", "did you mean 'coins'?"),
+        ("persona = '{{#if !$coin}}poor{{/if}}'", "reads 'coin'"),
+        (
+            "persona = '{{#if {{hasvar::Coins}}}}rich{{/if}}'",
+            "reads 'Coins'",
+        ),
+        (
+            "persona = '{{getvra::coins}}'",
+            "the macro 'getvra' is unknown",
+        ),
+        ("card = 'bo.json'", "card or lorebooks reads 'ales'"),
+    ] {
+        let checked = check(keys);
+        assert_eq!(checked.status.code(), Some(1), "{keys}");
+        let report = text(&checked.stderr);
+        assert!(
+            report.contains(message) && report.contains("1 problem\n"),
+            "{report}"
+        );
+    }
+    assert!(parlor(dir.path(), &["play", "inn.toml"]).status.success());
+}
+
+#[test]
 fn the_default_world_passes_the_check() {
     let output = parlor(dir().path(), &["check", "friends"]);
     assert!(output.status.success(), "{}", text(&output.stderr));

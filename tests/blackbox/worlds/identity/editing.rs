@@ -237,3 +237,29 @@ async fn a_file_that_would_put_a_secret_into_notebooks_does_not_run() {
     assert!(!ann.notes(&api).await.contains("gold"));
     assert_eq!(machine.parlor("check inn.toml").await.code, Some(1));
 }
+
+#[tokio::test]
+async fn a_reload_and_every_start_report_talks_whose_character_has_left_the_file() {
+    let remedy = r#"add the line slug = "odda""#;
+    let machine = Machine::new("sqlite");
+    machine.write("inn.toml", INN);
+    let (server, api) = machine.up("inn.toml").await;
+    let ann = Lodger::arrive(&api).await;
+
+    let renamed = INN.replace("Odda", "Hedda").replace("odda", "hedda");
+    machine.write("inn.toml", &renamed);
+    server.log_with(remedy).await;
+    drop(server);
+    let (server, _) = machine.up("inn.toml").await;
+    assert_says(
+        &server.log_with(remedy).await,
+        &["'Odda' has left", "1 talk"],
+    );
+    drop(server);
+
+    let pinned = INN.replace("name = \"Odda\"", "name = \"Hedda\"\nslug = \"odda\"");
+    machine.write("inn.toml", &pinned);
+    let (server, api) = machine.up("inn.toml").await;
+    ann.assert_has_everything(&api).await;
+    assert!(!server.log().contains("has left"));
+}

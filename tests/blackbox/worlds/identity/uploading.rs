@@ -60,7 +60,10 @@ async fn a_world_that_was_started_from_a_file_gives_its_talks_only_to_an_upload_
         .await
         .expect(201);
     assert_eq!(replaced["earlier"].as_array().unwrap().len(), 1);
-    assert_says(&saved_text(&api).await, &["Hedda", "slug = \"odda\""]);
+    assert_says(
+        &saved_text(&api).await,
+        &["Hedda", "slug = \"odda\"", "slug = \"bram\""],
+    );
     ann.say(&api, &ann.chat, "A new name?").await.expect(200);
     drop(server);
 

@@ -77,6 +77,8 @@ impl EditorState {
                 rename_picture(&mut started.bundle, &faces, written_slug, final_slug);
             }
         }
+        let missing_slugs = pins::for_missing_slugs(&document, &version.identities);
+        version.pins.extend(missing_slugs);
         started.bundle.text = with_changes(started.bundle.text, version.pins).await?;
 
         // The files that would be overwritten count among the consequences.

@@ -37,10 +37,25 @@ impl WorldRegistry {
             bail!(why);
         }
         self.move_history(&file, &earlier);
+        self.report_stranded_talks(&file, &earlier).await;
 
         let outline = identity::outline_of(&file, &earlier, self.runner().clock().now());
         let file = identity::with_arrivals(file, &outline);
         Ok((file, (outline != earlier).then_some(outline)))
+    }
+
+    /// Logs the talks whose character has left the world's file. A failure is only logged, because the world can run
+    /// without this report.
+    async fn report_stranded_talks(&self, world: &World, earlier: &WorldOutline) {
+        match identity::stranded_talks(self.store(), world, earlier).await {
+            Ok(reports) => {
+                for report in reports {
+                    tracing::warn!(world.name = %world.name, "{report}");
+                }
+            }
+            Err(error) => tracing::warn!(world.name = %world.name, %error,
+                "it is not known whether any talks have lost their character"),
+        }
     }
 
     /// Moves the earlier versions of a world's file if its path has changed, because the editor finds them by that

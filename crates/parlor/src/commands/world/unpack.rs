@@ -10,6 +10,7 @@ use parlor_console::output::{as_argument, create, say, unwritable};
 use parlor_server::config::Config;
 use parlor_world::World;
 use parlor_world_files::bundle::{BUNDLE_BYTES_MAX, WorldBundle};
+use parlor_world_files::identity::pins;
 use parlor_world_files::packing::{self, UnpackedCharacter};
 use std::fs;
 use std::io::Write;
@@ -92,7 +93,8 @@ pub(crate) fn write(
 ) -> anyhow::Result<PathBuf> {
     let dir = parent.join(world.name.as_str());
     let world_file = dir.join(format!("{}.toml", world.name));
-    let mut files = vec![(world_file.clone(), bundle.text.as_bytes())];
+    let text = pins::text_with_slugs(world, &bundle.text);
+    let mut files = vec![(world_file.clone(), text.as_bytes())];
     for (path, bytes) in &bundle.files {
         files.push((dir.join(path), bytes));
     }
