@@ -67,8 +67,8 @@ macro_rules! line_shape {
             #[serde(skip_serializing_if = "Vec::is_empty")]
             #[schema(required = false)]
             actions: Vec<ActionShape>,
-            /// True if the character also tried an action that was refused. Only those in `actions` have happened,
-            /// whatever the words say. Tell the person so beside it.
+            /// True if the words came with a call that was refused, and so may promise what has not happened. Only the
+            /// actions in `actions` have happened. Tell the person so beside it.
             #[serde(skip_serializing_if = "std::ops::Not::not")]
             #[schema(required = false)]
             refused: bool,

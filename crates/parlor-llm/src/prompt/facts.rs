@@ -18,7 +18,7 @@ enum FactSection {
     Events,
 }
 
-const VALUES_HEADING: &str = "The game's values for";
+const VALUES_HEADING: &str = "The game's values in your dealings with";
 const BARRED_HEADING: &str = "You can't do these now.";
 const HIDING_RULE: &str =
     "There is something else that you hide. If you are pressed, evade, and make nothing up.";
@@ -223,12 +223,12 @@ fn value_rows(plot: &PromptPlot, names: &SpeakerNames) -> Vec<String> {
     if !values.known.is_empty()
         && let Some(player) = &values.player
     {
-        // Without its owner's name, a small model takes "fuel = 0" for its own stock.
+        // A value may describe the player, a character or a shop, so the row names no owner.
         let player = data::name(player);
         let known: Vec<_> = values
             .known
             .iter()
-            .map(|(name, value)| format!("{player}'s {name} = {value}"))
+            .map(|(name, value)| format!("{name} = {value}"))
             .collect();
         rows.push(format!(
             "{VALUES_HEADING} {player} are now, whatever has been said: {}.",

@@ -137,7 +137,23 @@ async fn a_model_without_tools_says_its_line_again_after_a_refused_action() {
 
     let answer = ann.say(&talk, "Take nine.").await;
     assert_eq!(answer["content"], "You have only four.");
-    assert_eq!(answer["refused"], true);
+    assert_eq!(answer["refused"], Value::Null);
+    assert_eq!(game.values_of("ann").await["ore"], 4);
+}
+
+#[tokio::test]
+async fn an_honest_refusal_is_not_marked() {
+    let (chat, game, ann, talk) = trader().await;
+    chat.provider
+        .call_with(|asked| Vec::from_iter((!is_corrected(asked)).then(|| buying(5))));
+    chat.provider.reply_with(|asked| match is_corrected(asked) {
+        true => "You have only four.".to_owned(),
+        false => "Five crates, it is.".to_owned(),
+    });
+
+    let answer = ann.say(&talk, "Take five.").await;
+    assert_eq!(answer["content"], "You have only four.");
+    assert_eq!(answer["refused"], Value::Null);
     assert_eq!(game.values_of("ann").await["ore"], 4);
 }
 

@@ -157,10 +157,6 @@ impl<'a> ActionChoice<'a> {
             .any(|action| action.name == name && !action.change.is_empty())
     }
 
-    pub(super) fn has_wrong_calls(&self) -> bool {
-        self.uncorrected_calls > 0
-    }
-
     pub(super) fn refusals(&self) -> &[String] {
         &self.refusals
     }
@@ -188,7 +184,7 @@ impl<'a> ActionChoice<'a> {
             return String::new();
         }
         format!(
-            " In all, their values change by exactly this: {}.",
+            " In all, the game's values change by exactly this: {}.",
             effects.join(", ")
         )
     }
@@ -209,7 +205,7 @@ impl<'a> ActionChoice<'a> {
 
     /// Records the dropped calls in the log and the metrics.
     pub(super) fn report_dropped(&self) {
-        if self.has_wrong_calls() {
+        if self.uncorrected_calls > 0 {
             let world = self.prompt.setting.world.clone();
             tracing::warn!(world.name = world, character.slug = %self.prompt.speaker.slug, calls = self.uncorrected_calls,
                 "a model's wrong actions were dropped");
@@ -218,13 +214,11 @@ impl<'a> ActionChoice<'a> {
         }
     }
 
-    /// Attaches the accepted calls to the line, and marks it if a refused call was never corrected. A line without
-    /// words becomes an ellipsis.
+    /// Attaches the accepted calls to the line. A line without words becomes an ellipsis.
     pub(super) fn accompany(self, mut line: Utterance) -> Utterance {
         if line.text.is_empty() {
             NO_WORDS.clone_into(&mut line.text);
         }
-        line.marks.has_refused_action |= self.has_wrong_calls();
         line.calls = self
             .taken
             .into_iter()

@@ -61,12 +61,16 @@ impl Call<'_> {
                 // the end.
                 wanted_now.watcher = None;
             }
-            // If the last round has a refused call too, its line is kept, and is marked by `accompany`.
-            if !has_new_refusal || round_number == ROUNDS_WITH_TOOLS {
+            if !has_new_refusal {
                 final_line = line;
                 break;
             }
-            line_with_refused_call = line;
+            if round_number == ROUNDS_WITH_TOOLS {
+                // The model insists on a refused call, so its words may promise what doesn't happen.
+                final_line = line.map(with_refusal_mark);
+            } else {
+                line_with_refused_call = line;
+            }
         }
         choice.report_dropped();
 
@@ -165,18 +169,19 @@ fn best_line(
     choice: &ActionChoice<'_>,
 ) -> Result<Utterance, ModelError> {
     match (reply, line_with_refused_call) {
-        (Ok(line), _) if !line.text.is_empty() => {
-            // A server may let a model call tools although it was told not to. Such calls are not carried out.
-            let has_new_call = !line.calls.iter().all(|call| choice.has_taken(call));
-            Ok(if has_new_call {
-                with_refusal_mark(line)
-            } else {
-                line
-            })
-        }
+        (Ok(line), _) if !line.text.is_empty() => Ok(marked_if_it_calls_again(line, choice)),
         (_, Some(line)) => Ok(with_refusal_mark(line)),
         (Err(_), None) if choice.has_taken_any() => Ok(Utterance::new("")),
         (reply, None) => reply,
+    }
+}
+
+/// A model that was asked for words alone may make a new call all the same. That call is not carried out.
+fn marked_if_it_calls_again(line: Utterance, choice: &ActionChoice<'_>) -> Utterance {
+    if line.calls.iter().all(|call| choice.has_taken(call)) {
+        line
+    } else {
+        with_refusal_mark(line)
     }
 }
 

@@ -1,7 +1,7 @@
 //! A model that does not support tools says its line first, and is then asked for its actions as JSON.
 
 use super::choice::ActionChoice;
-use super::with_refusal_mark;
+use super::{marked_if_it_calls_again, with_refusal_mark};
 use crate::call::client::ReplyLimit;
 use crate::call::{Call, LineWanted, unfenced};
 use crate::clean::NOTE_BEGINS;
@@ -114,6 +114,7 @@ impl Call<'_> {
         .await
         .ok()
         .filter(|line| !line.text.is_empty())
+        .map(|line| marked_if_it_calls_again(line, choice))
     }
 }
 

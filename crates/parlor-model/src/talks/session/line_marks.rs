@@ -19,7 +19,7 @@ pub struct LineMarks {
     /// True if a script spoke the line without understanding the one that it answers.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_unmatched: bool,
-    /// True if the speaker tried an action that was refused, so the line may announce something that didn't happen.
+    /// True if the words came with a call that was refused, so they may announce something that didn't happen.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_refused_action: bool,
     /// True if the line's prompt lacked a part of the story.
