@@ -210,15 +210,14 @@ impl CheckContext<'_> {
         }
     }
 
-    /// Decides who may enter. Anybody who may enter an open world can post facts to it, so a world with
+    /// Decides who may enter. Anybody who may enter an open world can start conversations in it, so a world with
     /// `players_only_play` always needs a session.
     fn access(&self, file: &WorldFile) -> Access {
         if !file.world.players_only_play {
             return file.world.access;
         }
         if self.is_access_written && file.world.access == Access::Open {
-            let message =
-                "in an open world anybody can post facts, so its players would not only play";
+            let message = "in an open world anybody can start conversations, so its players would not only play";
             self.report_with_help(
                 "/world/access",
                 message,

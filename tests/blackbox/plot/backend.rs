@@ -27,7 +27,9 @@ async fn a_fact_is_withdrawn_only_by_somebody_of_at_least_its_posters_rank() {
     };
 
     let ranks = ["visitor", "operator", "game"];
-    for (poster_rank, poster) in ranks.into_iter().enumerate() {
+    // A visitor can't post to the whole world at all.
+    send("visitor", Method::POST, &facts).await.expect(403);
+    for (poster_rank, poster) in ranks.into_iter().enumerate().skip(1) {
         for (rank, withdrawer) in ranks.into_iter().enumerate() {
             let id = send(poster, Method::POST, &facts).await.expect(201)["id"].take();
             let answer = send(

@@ -230,7 +230,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /api/world-files/{world}/try", Operator),
     ("POST /api/world-uploads", Operator),
     ("POST /api/worlds/{world}/conversations", Look),
-    ("POST /api/worlds/{world}/facts", Look),
+    ("POST /api/worlds/{world}/facts", Operate),
     ("POST /api/worlds/{world}/look", Public),
     ("POST /api/worlds/{world}/moves", Look),
     ("POST /api/worlds/{world}/pause", Operate),

@@ -32,7 +32,7 @@ const FACTS_PER_PAGE: u32 = 200;
 ///
 /// Its witnesses know it as soon as this has answered. With `talk` it happens in that chat or room alone, where it
 /// shows as narration. With `player` it happens in that playthrough alone. With an `Idempotency-Key` it happens once,
-/// however often it is sent. A game's backend sends the key from `parlor key create --people`.
+/// however often it is sent. A fact for the whole world needs an operator, or the key from `parlor key create --people`.
 #[operation(post, path = "/api/worlds/{world}/facts", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
@@ -45,7 +45,7 @@ const FACTS_PER_PAGE: u32 = 200;
         (status = 400, description = "`invalid_idempotency_key`"),
         (status = 422, description = "`invalid_text`, `unknown_witness`, `no_witness`, `unknown_talk`, `secret_in_talk`, `talk_and_player`, `too_many_facts`, `idempotency_key_reused`"),
         WorldErrors,
-        (status = 403, description = "`not_admin`, `not_a_backend`"),
+        (status = 403, description = "`not_admin`, `not_a_backend`, `not_operator`"),
         (status = 404, description = "`unknown_world`, `unknown_player`"),
     ))]
 pub(crate) async fn post_fact(
@@ -56,6 +56,12 @@ pub(crate) async fn post_fact(
     JsonBody(body): JsonBody<NewFact>,
 ) -> Result<(StatusCode, Json<FactShape>), Problem> {
     let (viewer, world) = enter_as_game(&app, viewer, &headers, &world).await?;
+
+    if body.talk.is_none() && body.player.is_none() && viewer.as_poster() == FactPoster::Visitor {
+        let detail = "a fact for the whole world reaches everybody's talks, so only an operator or a game's backend \
+                      may post one: send a key from 'parlor key create --people', or name a 'talk' of your own";
+        return Err(Problem::forbidden("not_operator", detail));
+    }
 
     // Validate everything before storing the key, so that a caller can fix a request and reuse its key.
     let text = Talks::fact_text(&body.text)?;
@@ -81,7 +87,7 @@ pub(crate) async fn post_fact(
         Talks::check_witnesses(talk, &world, &known_by)?;
     }
 
-    let scope = idempotency_scope(&viewer, player.as_ref(), body.talk);
+    let scope = idempotency_scope(player.as_ref(), body.talk);
     let id = match idempotency_key(&headers)? {
         Some(key) => derived_key(&app, &world, &format!("{scope} {key}"), &body).await?,
         None => (app.ids)(),
@@ -114,13 +120,11 @@ pub(crate) async fn post_fact(
     ))
 }
 
-/// The scope of a fact's idempotency key: its playthrough, its talk, or the world. Visitors have a scope of their own,
-/// so that they can't use up a key that the game will need.
-fn idempotency_scope(viewer: &Viewer, player: Option<&WorldPlayer>, talk: Option<Uuid>) -> String {
+/// The scope of a fact's idempotency key: its playthrough, its talk, or the world.
+fn idempotency_scope(player: Option<&WorldPlayer>, talk: Option<Uuid>) -> String {
     match (player, talk) {
         (Some(player), _) => format!("fact for {}", player.owner),
         (None, Some(talk)) => format!("fact in {talk}"),
-        (None, None) if viewer.as_poster() == FactPoster::Visitor => "fact by a visitor".to_owned(),
         (None, None) => "fact".to_owned(),
     }
 }
