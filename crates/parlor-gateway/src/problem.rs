@@ -243,7 +243,9 @@ impl From<TalkError> for Problem {
                 PlaythroughRefusal::TooLarge => Self::refused("save_too_large", detail),
                 PlaythroughRefusal::UnknownSave => Self::not_found("unknown_save", detail),
             },
-            TalkError::OutOfBounds(_) => Self::new(StatusCode::CONFLICT, "out_of_bounds", detail),
+            TalkError::OutOfBounds(_) | TalkError::ValuesSettled => {
+                Self::new(StatusCode::CONFLICT, "out_of_bounds", detail)
+            }
             TalkError::InvalidValue(_) => refused("invalid_value", "values"),
             TalkError::UnexpectedValues(values) => {
                 Self::new(StatusCode::CONFLICT, "values_changed", detail)
@@ -290,7 +292,9 @@ impl From<TalkError> for Problem {
             TalkError::NoAccount => Self::new(StatusCode::UNAUTHORIZED, "invalid_token", detail),
             TalkError::GuestLinesSpent => Self::forbidden("guest_lines_spent", detail),
             TalkError::AccountRequired => Self::forbidden("account_required", detail),
-            TalkError::PlayersOnlyPlay => Self::forbidden("players_only_play", detail),
+            TalkError::PlayersOnlyPlay | TalkError::NoSecondPlayer => {
+                Self::forbidden("players_only_play", detail)
+            }
             TalkError::StorageFull { .. } => Self::conflict("storage_full", detail),
             TalkError::Full(_) => retry_later("full", detail, 5),
             TalkError::TooFast(wait) => retry_later("too_fast", detail, wait.as_secs()),

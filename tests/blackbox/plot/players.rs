@@ -2,7 +2,7 @@
 
 use super::{Backend, Detective, INES, TONY, id_in, start_with};
 use crate::with_model::{ModelChat, text};
-use parlor_blackbox::{Answer, Api, Setting, Socket};
+use parlor_blackbox::{Answer, Api, Setting, Socket, until};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -262,4 +262,45 @@ async fn a_player_who_takes_the_name_of_a_character_cannot_keep_the_game_from_ad
         text(&reply["answers"][0]["from"]).starts_with("Tony"),
         "{reply}"
     );
+}
+
+#[tokio::test]
+async fn no_invitation_admits_a_second_player() {
+    let chat = start_with(Setting::Embedded, |world| world).await;
+    let backend = Backend::of(&chat).await;
+    let editor = json!({"user": "ann", "may_edit": true});
+    let ann = backend.player_with(&backend.tokens(editor).await);
+    let bob = backend.player("bob").await;
+    let table = json!({"world": ann.world, "characters": [TONY, INES]});
+    let old_room = ann.post("/me/rooms", table.clone()).await.expect(201);
+
+    let file = &chat.scratch.world.source;
+    let world = std::fs::read_to_string(file).unwrap();
+    let world = world.replace("[world]\n", "[world]\nplayers_only_play = true\n");
+    std::fs::write(file, world).unwrap();
+    let address = format!("/api/worlds/{}", ann.world);
+    until("the new version runs", || async {
+        ann.get(&address).await.json["playersOnlyPlay"] == true
+    })
+    .await;
+
+    let invitation = json!({"invite": old_room["invite"]});
+    for path in ["/api/invitations/preview", "/me/rooms/join"] {
+        bob.post(path, invitation.clone()).await.expect(404);
+    }
+    let address = format!(
+        "rooms/{}?invite={}&token={}",
+        text(&old_room["id"]),
+        text(&old_room["invite"]),
+        bob.token
+    );
+    let mut socket = Socket::connect(&chat.api.base, &address).await;
+    assert!(socket.next().await.is_err());
+
+    let new_room = ann.post("/me/rooms", table).await.expect(201);
+    assert_eq!(new_room["invite"], Value::Null);
+    for with in [&[TONY][..], &[TONY, INES]] {
+        let invite = format!("{}/invite", ann.talk(with).await);
+        assert!(is_refused(&ann.post(&invite, json!({})).await));
+    }
 }

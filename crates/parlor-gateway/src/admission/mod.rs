@@ -10,7 +10,7 @@ pub(crate) use slots::release_slot;
 
 use self::finishing::FinishOnDrop;
 use self::slots::{IN_PROGRESS_MAX, RequestSlots, VISITORS, WAITING_MAX};
-use crate::auth::{Person, bearer};
+use crate::auth::{OperatorRequest, Person, bearer};
 use crate::operator::{self, Ops};
 use crate::problem::Problem;
 use axum::body::HttpBody;
@@ -102,6 +102,9 @@ impl AccountGate {
                 .await
                 .is_ok();
         self.talks.storage().note_caller(account, is_operator);
+        if is_operator {
+            parts.extensions.insert(OperatorRequest);
+        }
         parts.extensions.insert(AdmittedPerson {
             account,
             is_operator,
@@ -132,6 +135,26 @@ async fn player_of_backend(parts: &mut Parts) -> Option<Uuid> {
     let parameters = RawPathParams::from_request_parts(parts, &()).await.ok()?;
     let (_, player) = parameters.iter().find(|(name, _)| *name == "player")?;
     Some(Uuid::new_v5(&key_namespace, player.as_bytes()))
+}
+
+/// Middleware that marks an operator's request for a WebSocket, which doesn't pass through [`limit_requests`].
+pub(crate) async fn mark_operator(
+    State(admission): State<Arc<AccountGate>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let (mut parts, body) = request.into_parts();
+    let is_admin = false;
+    let check = operator::check(
+        &mut parts,
+        admission.ops,
+        &admission.allowed_hosts,
+        is_admin,
+    );
+    if check.await.is_ok() {
+        parts.extensions.insert(OperatorRequest);
+    }
+    next.run(Request::from_parts(parts, body)).await
 }
 
 /// Middleware that makes a request wait while its caller has too many others in progress. Its body stays unread

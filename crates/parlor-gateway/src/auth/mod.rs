@@ -16,6 +16,8 @@ pub use person::{Admin, COOKIE, CSRF_HEADER, Person};
 pub use service::AuthService;
 pub use submitted::Proxies;
 
-pub(crate) use person::{NamedPerson, PresentedCredential, bearer, sign_in_required};
+pub(crate) use person::{
+    NamedPerson, OperatorRequest, PresentedCredential, bearer, sign_in_required,
+};
 pub(crate) use service::user_agent;
 pub(crate) use submitted::{ClientAddress, FormOrJson};

@@ -4,7 +4,7 @@ use crate::extract::header_text;
 use crate::problem::Problem;
 use axum::extract::{FromRef, FromRequestParts, OptionalFromRequestParts};
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
+use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use parlor_accounts::{Auth, GrantToken, SignedInPerson, is_same, signed_out};
 use parlor_model::Slug;
 use parlor_model::people::account::AccountRole;
@@ -22,17 +22,37 @@ pub const CSRF_HEADER: HeaderName = HeaderName::from_static("x-parlor-csrf");
 /// A signed-in person. As an extractor it responds with 401 `sign_in_required` to an anonymous caller;
 /// `Option<Person>` gives `None` instead. Invalid credentials are refused either way.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Person(pub(crate) SignedInPerson);
+pub struct Person {
+    signed_in: SignedInPerson,
+    is_operator: bool,
+}
+
+/// Marks a request whose sender may operate the server, whoever they are signed in as.
+#[derive(Clone, Copy)]
+pub(crate) struct OperatorRequest;
 
 impl Deref for Person {
     type Target = SignedInPerson;
 
     fn deref(&self) -> &SignedInPerson {
-        &self.0
+        &self.signed_in
     }
 }
 
 impl Person {
+    fn new(signed_in: SignedInPerson) -> Self {
+        Self {
+            is_operator: signed_in.role == AccountRole::Admin,
+            signed_in,
+        }
+    }
+
+    /// Gives the person an operator's rights if their request has that mark.
+    pub(crate) fn with_rights_of(mut self, request: &Extensions) -> Self {
+        self.is_operator |= request.get::<OperatorRequest>().is_some();
+        self
+    }
+
     pub(crate) fn cast_view(&self) -> CastView {
         CastView {
             account: Some(self.account.0),
@@ -40,10 +60,11 @@ impl Person {
         }
     }
 
-    /// The person as a member of talks, with the rights of their token.
+    /// The person as a member of talks, with the rights of their token and their request.
     pub(crate) async fn visitor(&self, talks: &Talks) -> TalkResult<Visitor> {
         Ok(Visitor {
             may_edit: self.may_edit(),
+            is_operator: self.is_operator,
             ..talks.visitor(self.account.0).await?
         })
     }
@@ -107,8 +128,8 @@ where
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
-        let auth = Auth::from_ref(state);
-        let person = Person::of_request(&auth, &parts.method, &parts.headers).await?;
+        let person =
+            <Self as OptionalFromRequestParts<S>>::from_request_parts(parts, state).await?;
         let detail = "this is for signed-in people: send an access token as 'Authorization: Bearer ..' \
                       (POST /login gives one)";
         person.ok_or_else(|| sign_in_required(detail))
@@ -123,7 +144,8 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Option<Self>, Problem> {
         let auth = Auth::from_ref(state);
-        Person::of_request(&auth, &parts.method, &parts.headers).await
+        let person = Person::of_request(&auth, &parts.method, &parts.headers).await?;
+        Ok(person.map(|person| person.with_rights_of(&parts.extensions)))
     }
 }
 
@@ -141,7 +163,13 @@ where
         }
         let account = Auth::from_ref(state).store.account(person.account).await?;
         let name = account.ok_or_else(signed_out)?.chosen_name();
-        Ok(Self(Person(SignedInPerson { name, ..person.0 })))
+        Ok(Self(Person {
+            signed_in: SignedInPerson {
+                name,
+                ..person.signed_in
+            },
+            ..person
+        }))
     }
 }
 
@@ -184,7 +212,7 @@ impl Person {
             PresentedCredential::Bearer(token) => Self::of_token(auth, &token).await.map(Some),
             PresentedCredential::Cookie(cookie) => {
                 check_csrf(method, headers, &cookie)?;
-                Ok(auth.person_with(&cookie).await?.map(Self))
+                Ok(auth.person_with(&cookie).await?.map(Self::new))
             }
             PresentedCredential::Nothing => Ok(None),
         }
@@ -192,7 +220,7 @@ impl Person {
 
     /// The person that an access token belongs to.
     pub(crate) async fn of_token(auth: &Auth, token: &str) -> Result<Self, Problem> {
-        Ok(Self(auth.verify_token(token).await?.person))
+        Ok(Self::new(auth.verify_token(token).await?.person))
     }
 }
 

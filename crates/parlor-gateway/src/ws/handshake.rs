@@ -9,7 +9,7 @@ use axum::body::Body;
 use axum::extract::FromRequestParts;
 use axum::extract::ws::WebSocketUpgrade;
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use hyper::upgrade::OnUpgrade;
 use hyper_util::rt::TokioIo;
@@ -105,18 +105,19 @@ impl SocketRequest {
 pub(crate) async fn authenticate(
     auth: &Auth,
     route: &'static str,
-    (method, headers): (&Method, &HeaderMap),
+    request: &Parts,
     token: Option<&str>,
 ) -> Result<Person, CloseReason> {
+    let headers = &request.headers;
     let authenticated = match token_in(headers).or(token) {
         // An `Authorization` header takes precedence over a token from the protocol or the query.
         Some(token) if !headers.contains_key(header::AUTHORIZATION) => {
             Person::of_token(auth, token).await.map(Some)
         }
-        _ => Person::of_request(auth, method, headers).await,
+        _ => Person::of_request(auth, &request.method, headers).await,
     };
     match authenticated {
-        Ok(Some(person)) => Ok(person),
+        Ok(Some(person)) => Ok(person.with_rights_of(&request.extensions)),
         Ok(None) => Err(CloseReason::NOT_SIGNED_IN),
         Err(problem) => {
             access_log::log_refusal(route, &problem);

@@ -177,6 +177,7 @@ pub(crate) fn bob() -> Visitor {
         username: "bob".to_owned(),
         name: Some("Bob".to_owned()),
         may_edit: false,
+        is_operator: false,
     }
 }
 
@@ -186,6 +187,7 @@ pub(crate) fn ann() -> Visitor {
         username: "ann".to_owned(),
         name: Some("Ann".to_owned()),
         may_edit: false,
+        is_operator: false,
     }
 }
 
@@ -335,6 +337,7 @@ async fn a_session_refuses_other_people_too_many_lines_and_use_after_deletion() 
         username: "ann".to_owned(),
         name: None,
         may_edit: false,
+        is_operator: false,
     };
     let choice = SessionChoice::Resume {
         session: session(),

@@ -114,6 +114,7 @@ impl ParlorError {
             | TalkError::InvalidSaveName
             | TalkError::SaveDataTooLarge
             | TalkError::OutOfBounds(_)
+            | TalkError::ValuesSettled
             | TalkError::InvalidValue(_)
             | TalkError::UnexpectedValues(_)
             | TalkError::UnknownWitness(_)
@@ -138,6 +139,7 @@ impl ParlorError {
             TalkError::NoAccount
             | TalkError::GuestLinesSpent
             | TalkError::AccountRequired
+            | TalkError::NoSecondPlayer
             | TalkError::PlayersOnlyPlay => Self::NotAllowed(text),
             TalkError::Full(_) | TalkError::StorageFull { .. } => Self::LimitReached(text),
             TalkError::TooFast(retry_after) => Self::TooFast { retry_after },

@@ -91,6 +91,11 @@ pub enum TalkError {
         "this line stays as it is, because {0}: take back the lines that depend on it first, or load a save"
     )]
     OutOfBounds(BrokenBound),
+    #[error(
+        "this answer stays as it is, because it has changed a value and the story has gone on since: load a save to go \
+         back, or make the change as an operator or with a token that has \"may_edit\""
+    )]
+    ValuesSettled,
     /// The sentence says which value a game can't set, and why.
     #[error("{0}")]
     InvalidValue(String),
@@ -167,6 +172,10 @@ pub enum TalkError {
          from POST /api/tokens with \"may_edit\": true"
     )]
     PlayersOnlyPlay,
+    #[error(
+        "in this world, each player plays alone: to let people invite each other, remove players_only_play from its file"
+    )]
+    NoSecondPlayer,
     /// Nothing more can be stored. If a line was refused that speaks of a danger, the message begins with where to get
     /// help, so that every client shows it.
     #[error("{}{cause}", help.as_ref().map(|help| format!("{help}\n\n")).unwrap_or_default())]

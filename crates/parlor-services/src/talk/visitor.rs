@@ -13,6 +13,8 @@ pub struct Visitor {
     pub name: Option<String>,
     /// True if a game acts in their name, and so may edit their story even in a world whose players only play.
     pub may_edit: bool,
+    /// True if their request or connection comes from somebody who may operate the server.
+    pub is_operator: bool,
 }
 
 impl Visitor {

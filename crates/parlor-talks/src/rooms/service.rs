@@ -12,7 +12,7 @@ use crate::talk::hub::{MISSED_MAX, NewListener};
 use crate::talk::imported::{ImportedDates, ImportedLine};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{MemberStanding, RoomCharacter, SeatNumber, Talk, TalkMember};
-use parlor_model::{AccountId, ConversationId, Name};
+use parlor_model::{AccountId, ConversationId, Name, Slug};
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_services::rooms::{
     LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomCommand,
@@ -26,18 +26,20 @@ use uuid::Uuid;
 use uuid::fmt::Simple;
 
 impl RoomService {
-    /// Creates a room and returns it with its invitation code.
+    /// Creates a room and returns it with its invitation code, if its world admits a second player.
     pub async fn create(
         &self,
         owner: &Visitor,
         new: NewRoom,
-    ) -> Result<(Arc<Talk>, String), TalkError> {
+    ) -> Result<(Arc<Talk>, Option<String>), TalkError> {
         let host = &self.0;
         host.quota.take(owner.account).await?;
         let id = ConversationId((host.ids)());
         let (mut room, seats) = host.new_room(owner, id, &new).await?;
-        let code = host.new_invitation_code(room.id);
-        room.state.invitation = Some(digest(&code));
+        let code = self
+            .admits_second_player(&room.world)
+            .then(|| host.new_invitation_code(room.id));
+        room.state.invitation = code.as_deref().map(digest);
 
         let has_welcome = new.joined.as_ref().is_some_and(|talk| talk.has_welcome);
         let lines = match new.joined {
@@ -98,6 +100,12 @@ impl RoomService {
         self.0.make_of_chat(owner, chat, newcomer).await
     }
 
+    /// False in a world whose players only play, where one player could tell another the secrets that they have earned.
+    pub(crate) fn admits_second_player(&self, world: &Slug) -> bool {
+        let world = self.0.parts.worlds().get(world);
+        !world.is_some_and(|world| world.plot.players_only_play)
+    }
+
     /// Replaces the room's invitation with a new one, which removed members may accept too.
     pub async fn invite(
         &self,
@@ -109,6 +117,9 @@ impl RoomService {
             .0
             .change_afresh(room, |room| {
                 check_owner(room, owner)?;
+                if !self.admits_second_player(&room.world) {
+                    return Err(TalkError::NoSecondPlayer);
+                }
                 room.state.invitation = Some(digest(&code));
                 for member in &mut room.members {
                     if member.standing == MemberStanding::Removed {
@@ -130,6 +141,7 @@ impl RoomService {
             .room(room_of(code)?)
             .await?
             .filter(|room| room.invitation() == Some(digest(code).as_str()))
+            .filter(|room| self.admits_second_player(&room.world))
             .ok_or(TalkError::UnknownInvitation)?;
 
         let owner = self.0.store().account(AccountId(room.owner)).await?;

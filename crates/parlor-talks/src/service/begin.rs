@@ -120,14 +120,14 @@ impl Talks {
         Err(shortage.into())
     }
 
-    /// Creates a room in the named world or in the first that fits. Returns it with the code of its invitation.
+    /// Creates a room in the named world or in the first that fits. Returns it with the code of its invitation, if any.
     pub async fn begin_room(
         &self,
         owner: &Visitor,
         world: Option<&str>,
         cast: RoomCast,
         mut choices: TalkChoices,
-    ) -> TalkResult<(Arc<Talk>, String)> {
+    ) -> TalkResult<(Arc<Talk>, Option<String>)> {
         let rooms = self.rooms()?;
         // The room's size is not known yet, so this only checks that the account has any space left.
         self.storage().admit(owner.account, 0).await?;

@@ -88,6 +88,7 @@ impl Talks {
                 username: String::new(),
                 name: None,
                 may_edit: true,
+                is_operator: false,
             };
             let delete = TalkCommand::Edit(id, LineEdit::Delete);
             let talk = TalkRef::from(talk);

@@ -14,7 +14,11 @@ use uuid::Uuid;
 impl Talks {
     /// Replaces the talk's invitation with a new one, and returns the room with that code.
     pub async fn invite(&self, owner: Uuid, talk: TalkRef) -> TalkResult<(Arc<Talk>, String)> {
-        if self.world_if_still_a_chat(owner, talk).await?.is_some() {
+        if let Some(world) = self.world_if_still_a_chat(owner, talk).await? {
+            // Checked first, so that a refusal leaves the chat as it is.
+            if !self.rooms()?.admits_second_player(&world) {
+                return Err(TalkError::NoSecondPlayer);
+            }
             self.make_room(owner, talk, None).await?;
         }
         self.rooms()?.invite(owner, talk.id).await

@@ -126,6 +126,7 @@ impl Talks {
             username: stored.username.to_string(),
             name: stored.chosen_name(),
             may_edit: true,
+            is_operator: false,
         })
     }
 

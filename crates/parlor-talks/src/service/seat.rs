@@ -72,7 +72,16 @@ impl TalkSeat {
         if line.actions.is_some() {
             self.check_may_edit()?;
         }
-        self.port()?.say(self.slot, &self.visitor, line).await
+        let parts = &self.talks.parts;
+        // The time is taken first, because the answer may be stored before this call goes on.
+        let now = parts.clock().now();
+        let stored = self.port()?.say(self.slot, &self.visitor, line).await?;
+        // A duplicate counts at the time of its original.
+        let at = stored.as_ref().map_or(now, |stored| stored.line.at);
+        parts
+            .record_play(&self.world, self.slot.account, at)
+            .await?;
+        Ok(stored)
     }
 
     pub async fn command(&self, command: TalkCommand) -> TalkResult<TalkOutcome> {

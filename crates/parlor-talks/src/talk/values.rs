@@ -1,7 +1,8 @@
 //! Reads a player's values, and stores the lines that change them.
 
 use super::parts::TalkParts;
-use parlor_model::talks::plot::{PlayerValues, ValueRules, ValuedLine};
+use chrono::{DateTime, Utc};
+use parlor_model::talks::plot::{PlayerValues, PlaythroughChange, ValueRules, ValuedLine};
 use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
@@ -35,6 +36,31 @@ impl TalkParts {
         let world = world.clone();
         let player = WorldPlayer { owner, world };
         Ok(self.store().playthrough(&player).await?.values)
+    }
+
+    /// Records that a player has made a character speak at this time, after which they can't take back the answers that
+    /// have changed their values. Nothing is stored for a player whose values have never changed.
+    pub(crate) async fn record_play(
+        &self,
+        world: &Slug,
+        owner: Uuid,
+        at: DateTime<Utc>,
+    ) -> PortResult<()> {
+        if rules_of(self.worlds(), world).is_empty() {
+            return Ok(());
+        }
+        let values = self.player_values(world, owner).await?;
+        if values.is_empty() || values.has_played_after(at) {
+            return Ok(());
+        }
+
+        let world = world.clone();
+        let player = WorldPlayer { owner, world };
+        // The change is refused only if the account is gone, and its values with it.
+        self.store()
+            .change_playthrough(&player, &PlaythroughChange::PlayOn(at))
+            .await
+            .map(drop)
     }
 
     /// Refuses a change of a line before any of its other effects are stored. The store checks the bounds again when

@@ -1,6 +1,7 @@
 //! A game's values, as its backend, its players and their characters meet them.
 
 mod amounts;
+mod settled;
 mod story;
 
 use super::{Backend, Detective, INES, TONY, id_in, start_with};
@@ -102,7 +103,9 @@ async fn a_sale_changes_the_values_and_the_next_prompt_says_why_there_is_no_othe
     assert_eq!(sold["values"], json!({"coins": 2, "lit": true}));
     let prompt = chat.last_prompt();
     assert!(
-        prompt.contains("ann's coins = 6, ann's lit = false."),
+        prompt.contains(
+            "in your dealings with ann are now, whatever has been said: coins = 6, lit = false."
+        ),
         "{prompt}"
     );
     assert!(

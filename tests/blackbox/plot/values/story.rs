@@ -53,7 +53,10 @@ fn coins_for(action: &str) -> i64 {
 
 impl Play {
     async fn start(setting: Setting) -> Self {
-        let (chat, game, ann) = shop(setting).await;
+        let (chat, game, _) = shop(setting).await;
+        // A plain player's token can't change the earlier answers.
+        let editor = json!({"user": "ann", "name": "ann", "may_edit": true});
+        let ann = game.player_with(&game.tokens(editor).await);
         let next_action = Arc::new(Mutex::new("sell"));
         let to_call = next_action.clone();
         let taken =

@@ -15,7 +15,7 @@ use crate::ws::socket::{CloseReason, WebSocket, close};
 use axum::Router;
 use axum::extract::ws::Utf8Bytes;
 use axum::extract::{FromRef, State};
-use axum::http::{HeaderMap, Method};
+use axum::http::request::Parts;
 use axum::response::Response;
 use axum::routing::get;
 use parlor_accounts::Auth;
@@ -108,12 +108,11 @@ async fn upgrade_connection(
     State(endpoint): State<ChatEndpoint>,
     Path(character): Path<String>,
     Query(query): Query<ChatQuery>,
-    method: Method,
-    headers: HeaderMap,
+    parts: Parts,
     request: SocketRequest,
 ) -> Response {
     let token = query.token.as_deref();
-    let person = handshake::authenticate(&endpoint.auth, ROUTE, (&method, &headers), token).await;
+    let person = handshake::authenticate(&endpoint.auth, ROUTE, &parts, token).await;
     let config = handshake::socket_config(endpoint.text_bytes_max);
     request.accept(config, move |socket| async move {
         match person {

@@ -14,7 +14,7 @@ use crate::ws::socket::{CloseReason, WebSocket, close};
 use axum::Router;
 use axum::extract::ws::Utf8Bytes;
 use axum::extract::{FromRef, State};
-use axum::http::{HeaderMap, Method};
+use axum::http::request::Parts;
 use axum::response::Response;
 use axum::routing::get;
 use parlor_model::{ConversationId, TalkKind};
@@ -46,12 +46,11 @@ async fn upgrade_to_socket(
     State(endpoint): State<ChatEndpoint>,
     Path(id): Path<String>,
     Query(query): Query<RoomQuery>,
-    method: Method,
-    headers: HeaderMap,
+    parts: Parts,
     request: SocketRequest,
 ) -> Response {
     let token = query.token.as_deref();
-    let person = handshake::authenticate(&endpoint.auth, ROUTE, (&method, &headers), token).await;
+    let person = handshake::authenticate(&endpoint.auth, ROUTE, &parts, token).await;
 
     let config = handshake::socket_config(endpoint.text_bytes_max);
     request.accept(config, move |socket| async move {

@@ -37,7 +37,7 @@ use serde::Deserialize;
 #[operation(post, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     request_body(content = RoomRequest),
     responses(
-        (status = 201, body = RoomShape, description = "The room, with `invite` and `link`."),
+        (status = 201, body = RoomShape, description = "The room, with `invite` and `link` unless the world has `players_only_play`."),
         (status = 403, description = "`account_required`, `not_admin`"),
         (status = 404,
             description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`, `unknown_persona`"),

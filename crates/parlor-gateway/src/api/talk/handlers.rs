@@ -289,7 +289,7 @@ pub(crate) async fn invite(
         .invite(person.account.0, path.as_requested())
         .await?;
     let shape = RoomShape::of(&room, person.account.0, &state.talks.worlds);
-    Ok(Json(shape.with_invitation(code)))
+    Ok(Json(shape.with_invitation(Some(code))))
 }
 
 pub(crate) async fn bring(

@@ -94,10 +94,10 @@ impl RoomShape {
         }
     }
 
-    pub(crate) fn with_invitation(self, code: String) -> Self {
+    pub(crate) fn with_invitation(self, code: Option<String>) -> Self {
         Self {
-            link: Some(format!("/invite/{code}")),
-            invite: Some(code),
+            link: code.as_ref().map(|code| format!("/invite/{code}")),
+            invite: code,
             ..self
         }
     }

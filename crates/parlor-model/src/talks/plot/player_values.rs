@@ -22,6 +22,10 @@ pub struct PlayerValues {
     base: ValueMap,
     /// In the order of the story.
     changes: Vec<CountedChange>,
+    /// When the player last made a character speak, in any talk. It is stored here because that line or its talk may be
+    /// deleted later.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    played_at: Option<DateTime<Utc>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,6 +64,12 @@ impl<'a> ValuedLine<'a> {
             .any(|(action, _)| action.withdrawn_in.unwrap_or(action.revision) == revision)
     }
 
+    /// True if the line has an action that has changed a value and is not withdrawn.
+    pub fn has_standing_change(self) -> bool {
+        self.own_changes()
+            .any(|(action, change)| action.withdrawn_in.is_none() && !change.is_empty())
+    }
+
     /// The line's actions that change values, each with its change. Actions that a branch has copied are left out,
     /// because they count only in the talk in which they were taken.
     fn own_changes(self) -> impl Iterator<Item = (&'a TakenAction, &'a ValueMap)> {
@@ -74,6 +84,20 @@ impl<'a> ValuedLine<'a> {
 impl PlayerValues {
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
+    }
+
+    /// Records that the player has made a character speak, who may have told or done something because of the values.
+    pub(super) fn play_on(&mut self, at: DateTime<Utc>) {
+        self.played_at = self.played_at.max(Some(at));
+    }
+
+    pub fn has_played_after(&self, at: DateTime<Utc>) -> bool {
+        self.played_at > Some(at)
+    }
+
+    /// True if a line that was said after this time has changed a value.
+    pub fn has_change_after(&self, at: DateTime<Utc>) -> bool {
+        self.changes.last().is_some_and(|latest| latest.at > at)
     }
 
     /// Every value that the world declares, as it is now.

@@ -94,6 +94,8 @@ pub enum PlaythroughChange {
     },
     /// With `None`, the character's trust follows from the talk again.
     SetStanding(Slug, Option<FixedTrust>),
+    /// The player has made a character speak at this time.
+    PlayOn(DateTime<Utc>),
 }
 
 /// A playthrough has [`PLAYTHROUGH_FACTS_MAX`] facts already.
@@ -125,6 +127,7 @@ impl Playthrough {
             PlaythroughChange::SetStanding(character, None) => {
                 self.standings.remove(&character);
             }
+            PlaythroughChange::PlayOn(at) => self.values.play_on(at),
         }
         Ok(())
     }

@@ -225,6 +225,19 @@ async fn chat_and_room(parlor: &Parlor) -> [TalkHandle; 2] {
 }
 
 #[tokio::test]
+async fn nobody_can_be_invited_where_players_only_play() {
+    let directory = tempfile::tempdir().unwrap();
+    let (parlor, _) = start_moody(&directory).await;
+    for talk in chat_and_room(&parlor).await {
+        let refusal = talk.invite().await;
+        assert!(
+            matches!(refusal, Err(ParlorError::NotAllowed(_))),
+            "{refusal:?}"
+        );
+    }
+}
+
+#[tokio::test]
 async fn a_slow_dialect_is_interrupted_by_an_edit_a_deletion_and_a_stop() {
     let directory = tempfile::tempdir().unwrap();
     let (parlor, begun) = start_moody(&directory).await;

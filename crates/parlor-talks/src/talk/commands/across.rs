@@ -9,7 +9,7 @@ use crate::talk::values::rules_of;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::{LineCare, LineEdit};
+use parlor_model::{ConversationId, LineCare, LineEdit};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomCommit;
 use parlor_ports::session_edits::LineReplacement;
@@ -97,32 +97,28 @@ async fn edit_copies_in_chats(
     Ok(true)
 }
 
-/// True if one of the owner's branches of a talk still has this line.
-pub(super) async fn has_copy(
+/// The copies of a line that the owner's branches of a talk still have, each with its branch.
+pub(super) async fn copies(
     store: &dyn TalkRecords,
     talk: &Talk,
     line: &TalkLine,
-) -> PortResult<bool> {
+) -> PortResult<Vec<(ConversationId, TalkLine)>> {
     let source = talk.lineage();
-    for (room, copy) in store.rooms_with_line(talk.owner, line.id).await? {
-        if source.is_source_of(&room.lineage(), line.at)
-            && copy.at == line.at
-            && !copy.changes.deleted
-        {
-            return Ok(true);
+    let mut copies: Vec<_> = store
+        .rooms_with_line(talk.owner, line.id)
+        .await?
+        .into_iter()
+        .filter(|(room, _)| source.is_source_of(&room.lineage(), line.at))
+        .map(|(room, copy)| (room.id, copy))
+        .collect();
+    if talk.is_chat() || talk.is_from_chat(line) {
+        for chat in branches_in_chats(store, talk, line).await? {
+            let copy = store.talk_line(&chat, line.id).await?;
+            copies.extend(copy.map(|copy| (chat.id, copy)));
         }
     }
-    if !talk.is_chat() && !talk.is_from_chat(line) {
-        return Ok(false);
-    }
-
-    for chat in branches_in_chats(store, talk, line).await? {
-        let copy = store.talk_line(&chat, line.id).await?;
-        if copy.is_some_and(|copy| copy.at == line.at && !copy.changes.deleted) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
+    copies.retain(|(_, copy)| copy.at == line.at && !copy.changes.deleted);
+    Ok(copies)
 }
 
 /// The owner's chats that may have copied this line from a talk that is or was a chat.

@@ -5,6 +5,7 @@
 mod across;
 mod false_alarm;
 mod rules;
+mod settled;
 mod tables;
 
 pub(crate) use rules::cause_of;
@@ -139,6 +140,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         }
 
         self.spend_as_guest(&talk).await?;
+        self.play_on(&talk).await?;
         self.tables.answer(&line).await?;
         Ok(TalkOutcome::Answering(line))
     }
@@ -152,9 +154,11 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     ) -> Outcome {
         rules::check_present(talk, line.seat)?;
         if task.is_answer() {
+            self.check_unsettled(talk, &line, None).await?;
             self.parts.check_values(talk, &line, None).await?;
         }
         self.spend_as_guest(talk).await?;
+        self.play_on_at(talk, &line).await?;
         self.tables.rewrite(&line, task, instruction).await?;
         Ok(TalkOutcome::Rewriting(line))
     }
@@ -200,6 +204,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             speaker: rules::to_go_on(&talk, seat, named_seat, &last)?,
         };
         self.spend_as_guest(&talk).await?;
+        self.play_on(&talk).await?;
         self.tables.go_on(further).await?;
         Ok(TalkOutcome::GoingOn(last))
     }
@@ -241,7 +246,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             // A line that lives on in a branch isn't taken back. A mark on its answers would reach their copies too.
             let is_taken_back = edit.takes_back()
                 && (scope == EditScope::WithBranches
-                    || !across::has_copy(&**self.parts.store(), &talk, &line).await?);
+                    || across::copies(&**self.parts.store(), &talk, &line)
+                        .await?
+                        .is_empty());
             // This comes first, since the words can't be found again if the process dies after the edit.
             let after_edit = line.edited(&edit).filter(|_| is_taken_back);
             self.withhold_answers(&talk, &line, after_edit.as_ref())
@@ -269,8 +276,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         Err(too_many_changes())
     }
 
-    /// Returns the edit with the names in its new words filled in. Fails if it would take a value out of its bounds, or
-    /// if it chooses a version that the line doesn't have.
+    /// Returns the edit with the names in its new words filled in. Fails if the line is settled, if the edit would take
+    /// a value out of its bounds, or if it chooses a version that the line doesn't have.
     async fn checked_edit(
         &self,
         talk: &Talk,
@@ -285,7 +292,12 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             other => other.clone(),
         };
         match line.edited(&edit) {
-            Some(edited) => self.parts.check_values(talk, line, Some(&edited)).await?,
+            Some(edited) => {
+                if deed != Deed::Restore {
+                    self.check_unsettled(talk, line, Some(&edited)).await?;
+                }
+                self.parts.check_values(talk, line, Some(&edited)).await?;
+            }
             None if deed == Deed::Change => {
                 let why = "the line has no such version: they count from 0";
                 return Err(TalkError::Impossible(why));
@@ -339,6 +351,10 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                     .admit(self.visitor.account, bytes)
                     .await?;
                 self.spend_as_guest(&talk).await?;
+                // A branch that ends with the person's line gets an answer.
+                if last.role == SpeakerRole::User {
+                    self.play_on(&talk).await?;
+                }
             }
 
             if let Some(branch) = self.tables.branch(&talk, &last, copies).await? {

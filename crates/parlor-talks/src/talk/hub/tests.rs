@@ -65,6 +65,7 @@ fn join(hub: &ChatHub, found: FoundChat) -> (TalkSlot, Receiver<TalkUpdate>) {
             username: "ann".to_owned(),
             name: None,
             may_edit: false,
+            is_operator: false,
         },
         world: found.session.world.clone(),
         character: found.session.character.clone(),
