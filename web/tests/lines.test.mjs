@@ -220,7 +220,7 @@ test('a line sent during an answer gets its help note at once, is shown below th
   await page.context().close();
 });
 
-test('a scripted fallback can be replaced, and check-ins end with one click', async () => {
+test('a scripted fallback can be replaced, and check-ins can be ended in the talk', async () => {
   const page = await newcomer(browser, server, { viewport: { width: 390, height: 844 } });
   await sitDown(page);
   replies.push(null, 'Bees are small engines.');

@@ -6,6 +6,8 @@ import { notebookOf } from './notebook';
 
 type Schemas = components['schemas'];
 
+export const endingQuestion = (name: string) => ({ title: `Should ${name} stop writing first?`, text: 'The subject and the time that you have set are deleted.', verb: 'End it' });
+
 export class Acquaintance {
   /** The check-in that the person has allowed, or null if the character never writes first. */
   checkIn = $state.raw<Schemas['CheckInShape'] | null>(null);

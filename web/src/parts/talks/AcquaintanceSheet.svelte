@@ -3,7 +3,7 @@
   import { describeError } from '../../lib/api/plain';
   import { lengthLimit } from '../../lib/length-limit';
   import { me } from '../../lib/me.svelte';
-  import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
+  import { type Acquaintance, endingQuestion } from '../../lib/talks/acquaintance.svelte';
   import { gallery } from '../../lib/talks/gallery.svelte';
   import ConfirmButton from '../ConfirmButton.svelte';
   import Sheet from '../Sheet.svelte';
@@ -96,7 +96,7 @@
         {#if acquaintance.checkIn}
           <ConfirmButton
             class="button"
-            question={{ title: `Should ${name} stop writing first?`, text: 'What you have set here is deleted.', verb: 'End it' }}
+            question={endingQuestion(name)}
             drop={() => attempt(() => acquaintance.endCheckIns(), `${name} will no longer write first.`)}>End it</ConfirmButton>
         {/if}
       </div>

@@ -157,7 +157,7 @@
         {#if !caseWorld && !isHeld && !showsMenu}<Topics {talk} onask={say} />{/if}
         {#if table?.wasChat && !hasSpoken}<p class="soft listeners" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the earlier lines.</p>{/if}
         {#if table}<p class={['soft listeners', { 'hidden-text': listeners.length === 0 }]} role="status">{listeners.length > 0 ? `People here with you: ${names(listeners)}` : ''}</p>{/if}
-        {#if acquaintance && !me.isGuest && !caseWorld}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
+        {#if acquaintance && !me.isGuest && !caseWorld}<CheckInNote name={company.name} {acquaintance} />{/if}
         {#if table}<TableState talk={table} />{/if}
         {#if me.isGuest}<GuestNote {talk} {onkeep} isAsked={showsMenu} />{/if}
         <!-- In a mystery, the suspect is chosen beside the questions. -->
