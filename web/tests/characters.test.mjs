@@ -11,7 +11,7 @@ let server;
 let browser;
 let folder;
 before(async () => {
-  [server, browser] = await Promise.all([Server.start(['companions'], [], { ...QUIET, PARLOR_PUBLIC_URL: 'https://parlor.example/' }), openBrowser()]);
+  [server, browser] = await Promise.all([Server.start(['companions'], [], { ...QUIET, PARLOR_PUBLIC_URL: 'http://parlor.example/' }), openBrowser()]);
   folder = join(server.folder, 'cards');
   await mkdir(join(folder, 'old'), { recursive: true });
   await writeFile(join(folder, 'amy.png'), card('Amy', null, [400, 600], { tags: ['Redhead'] }));
@@ -65,7 +65,7 @@ test('a folder is listed with thumbnails and initials, is searched, and sits dow
   await press(page, 'Sit down together');
   await page.getByText('can only give scripted answers').waitFor();
   await openSeats(page);
-  assert.match(await page.getByLabel('Invitation link').inputValue(), /^https:\/\/parlor\.example\/invite\/\w+$/);
+  assert.match(await page.getByLabel('Invitation link').inputValue(), /^http:\/\/parlor\.example\/invite\/\w+$/);
 });
 
 test('changes from two tabs are combined, and the previous version comes back', async (t) => {

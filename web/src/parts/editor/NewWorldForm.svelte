@@ -197,7 +197,7 @@
     {/if}
     {#if start === 'cards' && cards.length > 0}
       <p class="editor-lead" role="note">
-        <strong>A world is not private.</strong> Everybody who can reach this server can see these characters, read their descriptions and talk with them.
+        <strong>A world is not private.</strong> Everybody who can reach this server can meet these characters and talk with them.
         To keep them to yourself, sit down with them under <a href={to.cards()}>Characters</a> instead.
       </p>
     {/if}
