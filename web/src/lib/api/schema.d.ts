@@ -1256,7 +1256,11 @@ export interface paths {
         delete?: never;
         options?: never;
         head?: never;
-        patch?: never;
+        /**
+         * Change some of the model's limits
+         * @description Those that are left out stay as they are.
+         */
+        patch: operations["change_some_model_limits"];
         trace?: never;
     };
     "/api/model/list": {
@@ -2073,7 +2077,7 @@ export interface paths {
          * Make something happen
          * @description Its witnesses know it as soon as this has answered. With `talk` it happens in that chat or room alone, where it
          *     shows as narration. With `player` it happens in that playthrough alone. With an `Idempotency-Key` it happens once,
-         *     however often it is sent. A game's backend sends the key from `parlor key create --people`.
+         *     however often it is sent. A fact for the whole world needs an operator, or the key from `parlor key create --people`.
          */
         post: operations["post_fact"];
         delete?: never;
@@ -3926,7 +3930,11 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Figures for Prometheus. */
+        /**
+         * Figures for Prometheus
+         * @description They are not served through a proxy. If `public_url` has `https`, a caller on the server's own machine can't be told from
+         *     the proxy, and needs an API key.
+         */
         get: operations["metrics"];
         put?: never;
         post?: never;
@@ -4799,7 +4807,7 @@ export interface components {
             name: string;
             /** @description Where they come from. */
             origin: components["schemas"]["Origin"];
-            /** @description Who they are; null in a world for signed-in people, and for a character whom somebody else made. */
+            /** @description Who they are, for a language model. Only their owner gets it, or an operator if they have none. */
             persona: string | null;
             /** @description There is a picture of them, at `/api/worlds/{world}/characters/{slug}/picture`. */
             picture: boolean;
@@ -5777,8 +5785,8 @@ export interface components {
              */
             order: number;
             /**
-             * @description True if the character also tried an action that was refused. Only those in `actions` have happened,
-             *     whatever the words say. Tell the person so beside it.
+             * @description True if the words came with a call that was refused, and so may promise what has not happened. Only the
+             *     actions in `actions` have happened. Tell the person so beside it.
              */
             refused?: boolean;
             /**
@@ -6618,6 +6626,41 @@ export interface components {
              */
             warmth: number;
         };
+        /**
+         * @description The limits to change, as in `LimitValues`. One that is left out stays as it is, and null selects its default.
+         * @example {
+         *       "callsPerDayMax": 500
+         *     }
+         */
+        LimitChanges: {
+            /**
+             * Format: int64
+             * @description The maximum number of calls per day.
+             */
+            callsPerDayMax?: number | null;
+            /** @description Whether the model checks every line for signs of danger. */
+            checkEveryLine?: boolean | null;
+            /**
+             * Format: int32
+             * @description The maximum number of tokens in a prompt.
+             */
+            contextTokensMax?: number | null;
+            /**
+             * Format: int32
+             * @description The maximum number of tokens in a reply.
+             */
+            replyTokensMax?: number | null;
+            /**
+             * Format: double
+             * @description 0 to 2.
+             */
+            temperature?: number | null;
+            /**
+             * Format: int64
+             * @description The maximum number of tokens per day.
+             */
+            tokensPerDayMax?: number | null;
+        };
         /** @description The limits in force, and which of them can be changed. */
         LimitState: {
             /** @description False if the server's roles run apart, or the run is being recorded. */
@@ -6735,8 +6778,8 @@ export interface components {
              */
             order: number;
             /**
-             * @description True if the character also tried an action that was refused. Only those in `actions` have happened,
-             *     whatever the words say. Tell the person so beside it.
+             * @description True if the words came with a call that was refused, and so may promise what has not happened. Only the
+             *     actions in `actions` have happened. Tell the person so beside it.
              */
             refused?: boolean;
             /**
@@ -6833,7 +6876,7 @@ export interface components {
                 name: string;
                 /** @description Where they come from. */
                 origin: components["schemas"]["Origin"];
-                /** @description Who they are; null in a world for signed-in people, and for a character whom somebody else made. */
+                /** @description Who they are, for a language model. Only their owner gets it, or an operator if they have none. */
                 persona: string | null;
                 /** @description There is a picture of them, at `/api/worlds/{world}/characters/{slug}/picture`. */
                 picture: boolean;
@@ -8874,8 +8917,8 @@ export interface components {
              */
             passes_on?: string | null;
             /**
-             * @description True if the character also tried an action that was refused. Only those in `actions` have happened,
-             *     whatever the words say. Tell the person so beside it.
+             * @description True if the words came with a call that was refused, and so may promise what has not happened. Only the
+             *     actions in `actions` have happened. Tell the person so beside it.
              */
             refused?: boolean;
             /**
@@ -9329,6 +9372,8 @@ export interface components {
              * @description Lines said.
              */
             lines: number;
+            /** @description True if it has no lines yet, but you have given it a title, a greeting, a note or another option. */
+            prepared?: boolean;
             /** @description ACTIVE while somebody is connected, else CLOSED. */
             status: components["schemas"]["ConversationStatus"];
             /** @description The URL of the character's thumbnail, if they have a picture. */
@@ -9728,6 +9773,8 @@ export interface components {
             date?: string;
             /** @description The words of the (first) character that come before line 1; null if there are none. */
             greeting: string | null;
+            /** @description True if the owner has given the greeting a text of their own, which choosing another greeting deletes. */
+            greeting_edited?: boolean;
             /** @description Which of the character's `greetings` that is. */
             greeting_number: number;
             /** @description The author's note; empty if there is none, and for everybody but the owner. */
@@ -14084,6 +14131,8 @@ export interface operations {
             query?: {
                 /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
+                /** @description The price that you have shown to the person. If the attempt costs anything else by now, it is not made. */
+                price?: number;
             };
             header?: {
                 /** @description 1 to 200 visible ASCII characters of the caller's choice. */
@@ -14145,7 +14194,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `changed_meanwhile` (another attempt was made at the same moment), `storage_full` */
+            /** @description `changed_meanwhile` (another attempt was made at the same moment), `price_changed`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -17521,6 +17570,111 @@ export interface operations {
         requestBody: {
             content: {
                 "application/json": components["schemas"]["LimitValues"];
+            };
+        };
+        responses: {
+            /** @description They are in force. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LimitState"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_saved`, `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_model` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    change_some_model_limits: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["LimitChanges"];
             };
         };
         responses: {
@@ -22148,7 +22302,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf` */
+            /** @description `not_admin`, `not_a_backend`, `not_operator`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -28756,7 +28910,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The room, with `invite` and `link`. */
+            /** @description The room, with `invite` and `link` unless the world has `players_only_play`. */
             201: {
                 headers: {
                     [name: string]: unknown;
@@ -34770,6 +34924,15 @@ export interface operations {
                 };
                 content: {
                     "text/plain": string;
+                };
+            };
+            /** @description `behind_proxy` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
