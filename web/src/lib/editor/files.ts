@@ -40,7 +40,7 @@ export function base64Of(file: Blob): Promise<string> {
 export async function fittedPicture(file: File): Promise<Blob> {
   const image = await createImageBitmap(file).catch(() => null);
   // A browser makes no bitmap of an SVG.
-  if (image === null && !/^\s*(<[?!][^]*)?<svg[\s>]/.test(await file.slice(0, SVG_START_BYTES).text())) throw unrecognised('a picture');
+  if (image === null && !/^\s*(<[?!].*)?<svg[\s>]/s.test(await file.slice(0, SVG_START_BYTES).text())) throw unrecognised('a picture');
 
   const fits = image === null || (Math.max(image.width, image.height) <= 2 * PICTURE_SIDE && /^(image\/(png|jpeg|webp))?$/.test(file.type));
   if (fits && file.size <= PICTURE_MIB_MAX * MIB) return file;
