@@ -1,1 +1,0 @@
-import{Ar as e,Yn as i,kr as n,wr as r}from"./index-DkAw2KHb.js";import{t}from"./Wall-B4rui8Q.js";function a(a,o){e(o,!0);{let e=r(()=>o.live.reader.current?.from??null);t(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return i(e)}})}n()}export{a as default};

@@ -1,1 +1,0 @@
-import{Dt as e,an as t,in as n}from"./index-DkAw2KHb.js";var r={name:`chevron-down`,size:24,node:[[`path`,{d:`m6 9 6 6 6-6`}]]};r.node;var i=new Set([`$$slots`,`$$events`,`$$legacy`]);function a(a,o){let s=n(o,i);e(a,t(()=>s,{get icon(){return r}}))}export{a as t};

@@ -1,0 +1,1 @@
+import{zt as e}from"./index--zujjzM2.js";var t=e(()=>({left:null}));export{t};
