@@ -5,6 +5,7 @@ use super::progress::LessonProgress;
 use anyhow::{Context, bail};
 use parlor_console::direct_client;
 use parlor_console::output::say;
+use parlor_model::text::server_url::ServerUrl;
 use parlor_os::private;
 use parlor_runtime::ids::random_id;
 use serde::{Deserialize, Serialize};
@@ -137,15 +138,17 @@ fn point_servers_at_board(class: &mut Membership) -> anyhow::Result<()> {
 
 /// Replaces the URL's host with `host` if it is `localhost` or `127.0.0.1`.
 fn replace_localhost(url: &str, host: &str) -> String {
-    let after_scheme = url.find("://").map_or(0, |at| at + 3);
-    let host_start = url.rfind('@').map_or(after_scheme, |at| at + 1);
-    let (before, from_host) = url.split_at(host_start);
-    let (url_host, after) =
-        from_host.split_at(from_host.find([':', '/', '?']).unwrap_or(from_host.len()));
-    match url_host {
-        "localhost" | "127.0.0.1" => format!("{before}{host}{after}"),
-        _ => url.to_owned(),
+    let Ok(parts) = ServerUrl::parse(url) else {
+        return url.to_owned();
+    };
+    let (name, port) = parts
+        .hosts
+        .split_at(parts.hosts.find(':').unwrap_or(parts.hosts.len()));
+    if !matches!(name, "localhost" | "127.0.0.1") {
+        return url.to_owned();
     }
+    let hosts = &format!("{host}{port}");
+    ServerUrl { hosts, ..parts }.to_string()
 }
 
 pub(super) fn leave(home: &Path) -> anyhow::Result<()> {

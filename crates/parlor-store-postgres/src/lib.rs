@@ -57,6 +57,7 @@ mod statement;
 mod store;
 mod transfer;
 mod travel;
+mod url_options;
 
 pub use migration_locks::apply_migrations;
 pub use own_objects::{MIGRATIONS_TABLE, OwnObjects};

@@ -3,6 +3,7 @@
 use crate::schema::may_have_data;
 use crate::store::{PostgresOptions, PostgresStore};
 use parlor_model::Clock;
+use parlor_model::text::server_url::ServerUrl;
 use parlor_ports::PortResult;
 use std::sync::Arc;
 
@@ -13,18 +14,12 @@ const IS_EMPTY_SQL: &str = "SELECT EXISTS (SELECT FROM pg_namespace n WHERE nspn
 
 /// Splits a URL into the one without the parameter `schema`, and that parameter's value.
 pub fn without_schema(url: &str) -> (String, Option<&str>) {
-    let Some((start, query)) = url.split_once('?') else {
+    // Connecting refuses a URL that can't be read.
+    let Ok(mut parts) = ServerUrl::parse(url) else {
         return (url.to_owned(), None);
     };
-    let schema = query
-        .rsplit('&')
-        .find_map(|pair| pair.strip_prefix("schema="));
-    let others: Vec<_> = query
-        .split('&')
-        .filter(|pair| !pair.starts_with("schema="))
-        .collect();
-    let url = format!("{start}?{}", others.join("&"));
-    (url.trim_end_matches('?').to_owned(), schema)
+    let schema = parts.take_parameter("schema");
+    (parts.to_string(), schema)
 }
 
 impl PostgresStore {

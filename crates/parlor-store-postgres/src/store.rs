@@ -6,17 +6,16 @@ use crate::error::{is_disconnect, port_error};
 use crate::pooler::{self, Connector};
 use crate::recent::Recent;
 use crate::spare::SpareConnections;
+use crate::url_options::{WHAT, plain_options};
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::Clock;
-use parlor_model::files::encoding;
-use parlor_model::text::percent_decoded;
 use parlor_ports::batcher::Batcher;
 use parlor_ports::faults::FaultSwitches;
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
 use sqlx::postgres::{PgConnectOptions, PgConnection, PgPool, PgPoolOptions};
-use sqlx::{ConnectOptions, Connection, SqlStr};
+use sqlx::{Connection, SqlStr};
 use std::sync::Arc;
 use std::sync::atomic::AtomicI64;
 use std::time::{Duration, Instant};
@@ -258,37 +257,6 @@ impl PostgresStore {
         *self.broken_at.lock() = Some(Instant::now());
         self.spare.return_to_pool();
     }
-}
-
-const WHAT: &str = "can't use the store's URL";
-
-/// The options from the URL, without our settings.
-fn plain_options(url: &str) -> PortResult<PgConnectOptions> {
-    // The text of a URL error says what is wrong with it, never the URL itself.
-    let connect: PgConnectOptions = url.parse().map_err(|error| {
-        let why = format!("{error}; expected postgres://user:password@host:port/database");
-        PortError::terminal(WHAT, why)
-    })?;
-    let connect = match connect.get_application_name() {
-        None => connect.application_name("parlor"),
-        Some(_) => connect,
-    };
-    let connect = match converted_root_certificates(url) {
-        Some(pem) => connect.ssl_root_cert_from_pem(pem),
-        None => connect,
-    };
-    Ok(connect.disable_statement_logging())
-}
-
-/// The contents of the URL's `sslrootcert` if it has a byte order mark, after which the driver finds no certificate. Any
-/// other file is left to the driver, which reads it again for each connection.
-fn converted_root_certificates(url: &str) -> Option<Vec<u8>> {
-    let (_, query) = url.split_once('?')?;
-    let file = query
-        .rsplit('&')
-        .find_map(|pair| pair.strip_prefix("sslrootcert="))?;
-    let pem = std::fs::read(percent_decoded(file).ok()?).ok()?;
-    encoding::has_bom(&pem).then(|| encoding::without_bom(pem))
 }
 
 /// The URL's options, with Parlor's default settings where the URL has none, and with the schema as the search path.

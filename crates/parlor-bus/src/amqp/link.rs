@@ -10,6 +10,7 @@ use futures::StreamExt;
 use lapin::uri::AMQPUri;
 use lapin::{Connection, ConnectionProperties, Event};
 use parking_lot::Mutex;
+use parlor_model::text::server_url::ServerUrl;
 use parlor_model::{Clock, Dice, Roll};
 use parlor_ports::bus::Ownership;
 use parlor_ports::store::StoreIdentity;
@@ -59,13 +60,32 @@ enum ConnectionState {
     Down(Arc<str>),
 }
 
+/// Parses a URL whose parameters the client library obeys. It would ignore any other, such as `verify` or `cacertfile`.
+fn parse_url(url: &str) -> PortResult<AMQPUri> {
+    const OBEYED: [&str; 5] = [
+        "auth_mechanism",
+        "channel_max",
+        "connection_timeout",
+        "frame_max",
+        "heartbeat",
+    ];
+    let refused = |why: String| {
+        let form = "expected amqp://user:password@host:5672/vhost, or amqps://.. for TLS";
+        PortError::terminal("the RabbitMQ URL can't be read", format!("{why}; {form}"))
+    };
+    ServerUrl::parse(url)
+        .map_err(|error| error.to_string())
+        .and_then(|parts| parts.check_parameters(&OBEYED))
+        .map_err(refused)?;
+    // The library's error may quote the password.
+    url.parse()
+        .map_err(|_| refused("a part of it is invalid".to_owned()))
+}
+
 impl AmqpState {
     /// Parses the URL; no connection yet.
     pub(super) fn new(url: &str, clock: Arc<dyn Clock>) -> PortResult<Self> {
-        let mut uri: AMQPUri = url.parse().map_err(|_| {
-            let form = "expected amqp://user:password@host:5672/vhost or amqps://..";
-            PortError::terminal("the RabbitMQ URL can't be read", form)
-        })?;
+        let mut uri = parse_url(url)?;
         if uri.vhost.is_empty() {
             // Most clients read `amqp://host/` as the default vhost.
             uri.vhost = "/".to_owned();

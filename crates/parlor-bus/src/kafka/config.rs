@@ -82,7 +82,23 @@ impl KafkaSettings {
             })?;
             settings.set(&decoded(name)?, decoded(value)?)?;
         }
+        settings.check_tls()?;
         Ok(settings)
+    }
+
+    /// Refuses a setting for TLS on a connection without it, which the client library would ignore.
+    fn check_tls(&self) -> PortResult<()> {
+        let uses_tls = self
+            .native
+            .iter()
+            .rfind(|(name, _)| name == "security.protocol")
+            .is_some_and(|(name, value)| needs_tls(name, value));
+        match self.native.iter().find(|(name, _)| name.contains("ssl.")) {
+            Some((name, _)) if !uses_tls => Err(refused(format_args!(
+                "{name} has no effect without security.protocol=SSL or SASL_SSL"
+            ))),
+            _ => Ok(()),
+        }
     }
 
     /// Adds the settings for logging in with `name:password`.
@@ -260,7 +276,7 @@ mod tests {
         for setting in [
             "security.protocol=SSL",
             "security.protocol=sasl_ssl",
-            "ssl.ca.location=/etc/ca.pem",
+            "ssl.ca.location=/etc/ca.pem&security.protocol=SSL",
             "sasl.mechanism=SCRAM-SHA-512",
         ] {
             let read = KafkaSettings::parse(&format!("kafka://h:1?{setting}"));
@@ -286,6 +302,7 @@ mod tests {
             "kafka://h:1?partitions=0",
             "kafka://h:1?key=hunter2",
             "kafka://h:1?acks=hunter2",
+            "kafka://u:p@h:1?ssl.ca.location=hunter2",
             "kafka://h:1?sasl.password=hunter2%2",
         ] {
             let error = KafkaSettings::parse(url).unwrap_err();

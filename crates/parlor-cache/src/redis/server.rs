@@ -2,6 +2,7 @@
 
 use super::PREFIX;
 use parlor_model::text::percent_decoded;
+use parlor_model::text::server_url::ServerUrl;
 use parlor_ports::cache::CALL_TIME_MAX;
 use parlor_ports::{PortError, PortResult};
 use redis::aio::{ConnectionLike, MultiplexedConnection};
@@ -30,35 +31,30 @@ pub(super) enum RedisConnection {
 impl RedisAddress {
     /// Parses an address. Also returns the key prefix.
     pub(super) fn parse(url: &str) -> PortResult<(Self, String)> {
-        let (start, query) = url.split_once('?').unwrap_or((url, ""));
-        let mut prefix = PREFIX.to_owned();
-        let mut certificates_file = None;
-        let mut other_parameters = Vec::new();
-        for pair in query.split('&').filter(|pair| !pair.is_empty()) {
-            match pair.split_once('=') {
-                Some(("prefix", name)) if !name.is_empty() => prefix = decoded(name),
-                Some(("sslrootcert", file)) => certificates_file = Some(decoded(file)),
-                _ => other_parameters.push(pair),
-            }
-        }
-
-        let address = if other_parameters.is_empty() {
-            start.to_owned()
-        } else {
-            format!("{start}?{}", other_parameters.join("&"))
+        let refused = |why: String| {
+            let form = "use redis://user:password@host:6379/0, or rediss://.. with TLS";
+            PortError::terminal("cache", format!("{why}; {form}"))
         };
+        let mut url = ServerUrl::parse(url).map_err(|error| refused(error.to_string()))?;
+        url.check_parameters(&["prefix", "protocol", "sslrootcert"])
+            .map_err(refused)?;
+        let prefix = url
+            .take_parameter("prefix")
+            .filter(|name| !name.is_empty())
+            .map_or_else(|| PREFIX.to_owned(), decoded);
+        let certificates_file = url.take_parameter("sslrootcert").map(decoded);
+
         // The library's error may contain the address, and with it the password.
-        let info = address.into_connection_info().map_err(|_| {
-            let why = "the address can't be understood: use redis://user:password@host:6379/0, or \
-                       rediss://.. with TLS";
-            PortError::terminal("cache", why)
-        })?;
+        let info = url
+            .to_string()
+            .into_connection_info()
+            .map_err(|_| refused("the address can't be understood".to_owned()))?;
 
         let certificates = certificates_file
             .as_deref()
             .map(certificates_in)
             .transpose()?;
-        if start.starts_with("rediss:") {
+        if url.scheme == "rediss" {
             // A provider that is already installed is kept.
             #[expect(deprecated, reason = "ring is the only cryptography library here")]
             let _ = rustls::crypto::ring::default_provider().install_default();
@@ -189,5 +185,7 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         let plain = format!("redis://host?sslrootcert={}", file.path().display());
         assert!(refusal(&plain).contains("rediss://"));
+        assert!(refusal("redis://host?ssl=true").contains("'ssl'"));
+        assert!(!refusal("redis://user:42/secret@host").contains("secret"));
     }
 }

@@ -4,6 +4,7 @@ pub mod likeness;
 pub mod markdown;
 pub mod name;
 pub mod nameless;
+pub mod server_url;
 pub mod spelling;
 pub mod text_cache;
 pub mod words;

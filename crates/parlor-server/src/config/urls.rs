@@ -2,6 +2,7 @@
 
 use super::{Environment, EnvironmentValue};
 use anyhow::Context;
+use parlor_model::text::server_url::ServerUrl;
 
 /// A password, from its variable or from the file that the variable with `_FILE` names.
 pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Option<String>> {
@@ -25,19 +26,12 @@ pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Opti
 
 /// Adds a password for the address's user, unless it already has one. Returns `None` if the address has no user.
 pub(super) fn with_password(address: &str, password: &str) -> Option<String> {
-    let (scheme, rest) = address.split_once("://")?;
-    let (user, rest) = rest.split_once('@')?;
-    // With a slash before it, the `@` belongs to the path.
-    if user.is_empty() || user.contains('/') {
-        return None;
-    }
-    if user.contains(':') {
-        return Some(address.to_owned());
-    }
-    Some(format!(
-        "{scheme}://{user}:{}@{rest}",
-        percent_encoded(password)
-    ))
+    let url = ServerUrl::parse(address).ok()?;
+    url.user
+        .filter(|user| !user.is_empty() || url.password.is_some())?;
+    let encoded = percent_encoded(password);
+    let password = url.password.or(Some(&encoded));
+    Some(ServerUrl { password, ..url }.to_string())
 }
 
 /// Percent-encodes text for use in a URL.

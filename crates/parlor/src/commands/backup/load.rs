@@ -83,7 +83,7 @@ impl CheckedDump {
             |name| format!("SET search_path = \"{name}\""),
         );
 
-        let mut psql = command("psql", store);
+        let mut psql = command("psql", store)?;
         psql.args(["--no-psqlrc", "--quiet", "--single-transaction"]);
         psql.args(["--set=ON_ERROR_STOP=1", "--output=/dev/null"]);
         psql.args(["--command", &set_path]);

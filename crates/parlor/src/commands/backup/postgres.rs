@@ -4,6 +4,7 @@
 use anyhow::{Context, bail};
 use parlor_model::SystemClock;
 use parlor_model::process::container;
+use parlor_model::text::server_url::{ServerUrl, UnreadableUrl};
 use parlor_ports::store::StoreAdmin;
 use parlor_store_postgres::{PostgresOptions, PostgresStore, without_schema};
 use std::fs::File;
@@ -20,7 +21,7 @@ pub(super) async fn connect(store: &str) -> anyhow::Result<PostgresStore> {
 
 /// Dumps a consistent snapshot of the database into `file`, without the tables of other programs.
 pub(super) async fn dump(store: &str, file: &Path) -> anyhow::Result<()> {
-    let mut command = command("pg_dump", store);
+    let mut command = command("pg_dump", store)?;
     command.args(["--format=custom", "--no-owner", "--no-privileges"]);
     for relation in foreign_relations(store).await? {
         command.arg("--exclude-table").arg(relation);
@@ -104,15 +105,15 @@ fn not_installed(program: &str) -> String {
 }
 
 /// Builds the command for a database. The password is passed in the environment, which other users can't see.
-pub(super) fn command(program: &str, store: &str) -> Command {
+pub(super) fn command(program: &str, store: &str) -> anyhow::Result<Command> {
     let (store_url, _schema) = without_schema(store);
-    let (address, password) = without_password(&store_url);
+    let (address, password) = without_password(&store_url).context("setting 'store'")?;
     let mut command = Command::new(program);
     command.arg("--dbname").arg(address).stdin(Stdio::null());
     if let Some(password) = password {
         command.env("PGPASSWORD", password);
     }
-    command
+    Ok(command)
 }
 
 pub(super) async fn run(command: Command) -> anyhow::Result<()> {
@@ -139,35 +140,12 @@ pub(super) async fn output_of(mut command: Command) -> anyhow::Result<String> {
 }
 
 /// Splits an address into the address without its password, and the password.
-fn without_password(store: &str) -> (String, Option<String>) {
-    let (address, password) = split_password(store).unzip();
-    let address = address.unwrap_or_else(|| store.to_owned());
-    let Some((base, query)) = address.split_once('?') else {
-        return (address, password);
-    };
-
+fn without_password(store: &str) -> Result<(String, Option<String>), UnreadableUrl> {
+    let mut url = ServerUrl::parse(store)?;
     // A password among the parameters overrides the one before the host.
-    let (passwords, others): (Vec<_>, Vec<_>) = query
-        .split('&')
-        .partition(|parameter| parameter.starts_with("password="));
-    let parameter = passwords
-        .last()
-        .and_then(|parameter| parameter.strip_prefix("password="));
-    let address = format!("{base}?{}", others.join("&"))
-        .trim_end_matches('?')
-        .to_owned();
-    (address, parameter.map(unescape).or(password))
-}
-
-/// Splits off the password in `user:password@host`. Returns `None` if there is none in that position.
-fn split_password(store: &str) -> Option<(String, String)> {
-    let (scheme, rest) = store.split_once("://")?;
-    let end = rest.find(['/', '?']).unwrap_or(rest.len());
-    let (authority, path) = rest.split_at(end);
-    let (user, host) = authority.rsplit_once('@')?;
-    let (name, password) = user.split_once(':')?;
-    let address = format!("{scheme}://{name}@{host}{path}");
-    Some((address, unescape(password)))
+    let before_host = url.password.take();
+    let password = url.take_parameter("password").or(before_host);
+    Ok((url.to_string(), password.map(unescape)))
 }
 
 /// Decodes a URL's percent escapes.
@@ -193,13 +171,14 @@ mod tests {
 
     #[test]
     fn the_password_is_removed_from_the_address_on_the_command_line() {
-        let (address, password) = without_password("postgres://a:p%40ss%@h:1/d?sslmode=require");
+        let (address, password) =
+            without_password("postgres://a:p%40ss%@h:1/d?sslmode=require").unwrap();
         assert_eq!(address, "postgres://a@h:1/d?sslmode=require");
         assert_eq!(password.as_deref(), Some("p@ss%"));
-        assert_eq!(without_password("postgres://h/d").1, None);
+        assert_eq!(without_password("postgres://h/d").unwrap().1, None);
 
         let (address, password) =
-            without_password("postgres://a:x@h/d?password=p%40ss&sslmode=require");
+            without_password("postgres://a:x@h/d?password=p%40ss&sslmode=require").unwrap();
         assert_eq!(address, "postgres://a@h/d?sslmode=require");
         assert_eq!(password.as_deref(), Some("p@ss"));
     }
