@@ -1,12 +1,13 @@
 //! A signed-in person, and what they may change about their account.
 
-use crate::{AccountError, Auth, GrantToken, signed_out};
+use crate::{AccountError, Auth, GRANT_LIFE, GrantToken, signed_out};
 use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
 use parlor_model::people::account::{Account, AccountRole, Username, is_person_name};
 use parlor_model::people::check_in::is_zone;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{GrantFilter, GrantKind};
+use parlor_ports::retention::UsedThing;
 use uuid::Uuid;
 
 /// Somebody who has shown a valid token or cookie.
@@ -67,11 +68,20 @@ pub struct AccountEdit<'a> {
 impl Auth {
     /// The person that a cookie belongs to; `None` if it is no longer valid.
     pub async fn person_with(&self, cookie: &GrantToken) -> PortResult<Option<SignedInPerson>> {
-        let granted = self.store.granted(cookie.id(), self.clock.now()).await?;
-        let valid_grant = granted.filter(|(grant, digest, _)| {
+        let now = self.clock.now();
+        let granted = self.store.granted(cookie.id(), now).await?;
+        let Some((mut grant, _, account)) = granted.filter(|(grant, digest, _)| {
             grant.kind == GrantKind::Cookie && digest.matches(&cookie.digest())
-        });
-        Ok(valid_grant.map(|(grant, _, account)| SignedInPerson {
+        }) else {
+            return Ok(None);
+        };
+
+        if account.username.is_guest() {
+            // A guest's sign-in lasts as long as the guest, whom every request keeps.
+            grant.expires_at = grant.expires_at.max(now + GRANT_LIFE);
+            self.record_use(account.id.0, UsedThing::GuestCookie);
+        }
+        Ok(Some(SignedInPerson {
             account: account.id,
             name: account.chosen_name(),
             username: account.username,

@@ -61,8 +61,6 @@ pub struct HttpProxy {
     /// The role's name, for messages.
     role: &'static str,
     proxies: Proxies,
-    /// See [`HttpProxy::on_own_machine`].
-    listens_only_locally: bool,
 }
 
 impl HttpProxy {
@@ -79,18 +77,7 @@ impl HttpProxy {
             base: base.into(),
             role,
             proxies,
-            listens_only_locally: false,
         })
-    }
-
-    /// Sets whether this process listens only on its own machine. If so, a request that was made here is not marked
-    /// as forwarded, and the role judges it as if it had been asked directly.
-    #[must_use]
-    pub fn on_own_machine(self, listens_only_locally: bool) -> Self {
-        Self {
-            listens_only_locally,
-            ..self
-        }
     }
 
     /// A router that proxies the paths of these routes.
@@ -112,8 +99,9 @@ impl HttpProxy {
         extra_headers: HeaderMap,
     ) -> Result<reqwest::Response, Problem> {
         let (mut parts, body) = request.into_parts();
-        // No address is forwarded for a client on this machine, if the server listens only here.
-        let client_address = if self.listens_only_locally && is_from_here(&mut parts).await {
+        // A request that was made on this machine is not marked as forwarded, so the role judges it as if it had been
+        // asked directly.
+        let client_address = if is_from_here(&mut parts).await {
             None
         } else {
             self.proxies.client_address(&mut parts).await

@@ -28,10 +28,10 @@ pub trait Guests: Send + Sync {
     /// True if the store was created by a version that did not support guests.
     async fn predates_guests(&self) -> PortResult<bool>;
 
-    /// Creates a guest's account. Returns false and does nothing if there are already `guests_max`.
+    /// Creates a guest's account. Returns false and does nothing if there are already `guests_max` with a limit.
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool>;
 
-    /// Stops counting a guest's lines and answers.
+    /// Stops counting a guest's lines and answers, and keeps the guest for ever.
     async fn lift_guest_limit(&self, guest: AccountId) -> PortResult<()>;
 
     /// True if the account is a guest whose limit was lifted.
@@ -62,6 +62,6 @@ pub trait Guests: Send + Sync {
     /// `guest` is not a guest.
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()>;
 
-    /// Up to `limit` guests who arrived, and last said something, before `before`.
+    /// Up to `limit` guests who were last active before `before`, without those whose limit was lifted.
     async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>>;
 }

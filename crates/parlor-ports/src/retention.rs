@@ -31,6 +31,8 @@ pub enum UsedThing {
     Talk(ConversationId),
     /// Any of their notebooks in this world.
     Notebook(Slug),
+    /// The cookie of a guest, with any request.
+    GuestCookie,
 }
 
 #[async_trait]

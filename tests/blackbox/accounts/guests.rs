@@ -114,6 +114,20 @@ async fn a_guest_on_the_servers_own_machine_has_no_limit() {
     assert_eq!(guest.get("/me").await["guest"], unlimited);
 }
 
+#[tokio::test]
+async fn a_guests_sign_in_outlasts_its_month_and_each_visit_renews_the_cookie() {
+    let (dir, _server, api) = bundled("friends", &[]).await;
+    let guest = Browser::after(&api, api.post("/guests").await);
+    let store = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
+    store
+        .execute("UPDATE grants SET expires_at = 0", [])
+        .unwrap();
+
+    let visit = guest.ask(Method::GET, "/session", json!({})).await;
+    assert!(visit.header("set-cookie").contains("Max-Age=34560000"));
+    assert_eq!(visit.expect(200)["account"]["guest"]["unlimited"], true);
+}
+
 async fn a_guest_says_ten_lines_and_keeps_them(setting: Setting) {
     let with_guests = |world: String| world.replacen("[world]", "[world]\nguests = true", 1);
     let house = ModelChat::start(setting, "", with_guests).await;

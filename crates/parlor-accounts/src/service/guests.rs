@@ -14,14 +14,14 @@ use std::time::Duration;
 
 /// Maximum number of guests at a time.
 const GUESTS_MAX: u32 = 10_000;
-/// A guest who has been silent this long is deleted, along with their talks.
+/// A guest from another machine who has made no request for this long is deleted, along with their talks.
 const KEPT_FOR: TimeDelta = TimeDelta::days(7);
 /// How often silent guests are deleted, and how many at a time.
 const FORGET_EVERY: Duration = Duration::from_secs(600);
 const FORGET_BATCH_MAX: u32 = 200;
 
 impl Accounts {
-    /// Creates a guest and signs them in. A guest on the server's own machine has no limit of lines.
+    /// Creates a guest and signs them in. A guest on the server's own machine has no limit of lines, and never expires.
     pub async fn welcome_guest(
         &self,
         address: Option<IpAddr>,
@@ -64,6 +64,15 @@ impl Accounts {
         Ok((account, token))
     }
 
+    /// Treats a guest who has come from the server's own machine as one who was created there.
+    pub async fn keep_guest_from_here(&self, account: &Account) -> PortResult<()> {
+        let store = &self.auth.store;
+        if account.username.is_guest() && !store.is_unlimited_guest(account.id).await? {
+            store.lift_guest_limit(account.id).await?;
+        }
+        Ok(())
+    }
+
     /// The guest that a cookie belongs to.
     pub(super) async fn guest_with(
         &self,
@@ -93,19 +102,34 @@ impl Accounts {
 pub async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn Clock>) {
     loop {
         tokio::time::sleep(FORGET_EVERY).await;
-        if let Err(error) = forget_batch(&*store, &*clock).await {
-            tracing::warn!(%error, "inactive guests can't be deleted yet");
+        match forget_batch(&*store, &*clock).await {
+            Ok(0) => {}
+            // The default filter shows warnings only, and a deletion must leave a trace.
+            Ok(guests) => tracing::warn!(
+                guests,
+                "deleted guests from other machines, with their talks, after {} days without a visit",
+                KEPT_FOR.num_days()
+            ),
+            Err(error) => tracing::warn!(%error, "inactive guests can't be deleted yet"),
         }
     }
 }
 
-async fn forget_batch(store: &dyn Store, clock: &dyn Clock) -> PortResult<()> {
+/// Returns how many guests it has deleted.
+async fn forget_batch(store: &dyn Store, clock: &dyn Clock) -> PortResult<u32> {
+    // After a jump of the clock, or a long time without a server, guests get the same respite as all other data.
+    let (retention, _) = store.retention_state().await?;
+    if retention.clock.is_some_and(|clock| clock.jump.is_some()) {
+        return Ok(0);
+    }
+
     let before = clock.now() - KEPT_FOR;
+    let mut deleted = 0;
     for guest in store.silent_guests(before, FORGET_BATCH_MAX).await? {
         // A guest who has just signed up no longer has a count of lines, and is kept.
-        if store.guest_lines(guest).await?.is_some() {
-            store.delete_account(guest).await?;
+        if store.guest_lines(guest).await?.is_some() && store.delete_account(guest).await? {
+            deleted += 1;
         }
     }
-    Ok(())
+    Ok(deleted)
 }

@@ -17,7 +17,7 @@ impl Server {
         let proxies = proxies(settings)?;
         if let Some(address) = &settings.auth_addr {
             let proxy = HttpProxy::new("auth", address, proxies).map_err(anyhow::Error::msg)?;
-            return Ok(AuthMode::There(proxy.on_own_machine(!self.is_public())));
+            return Ok(AuthMode::There(proxy));
         }
         let key = SigningKey::load_or_make(&settings.data_dir)
             .or_else(|error| ephemeral_key(settings, error))?;

@@ -84,8 +84,10 @@ statements! {
     ENDED = "SELECT next, id FROM (SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint AS next) snapshot
         LEFT JOIN ended_grants ON xact >= $1::text::xid8"
         => sqlite: "SELECT seq, id FROM ended_grants WHERE seq > $1 ORDER BY seq";
+    /// A guest has no password with which to sign in again, so their grant lasts as long as they do.
     GRANTED = "SELECT", GRANT, ", g.digest,", ACCOUNT,
-        "FROM grants g JOIN accounts ON accounts.id = g.account WHERE g.id = $1 AND g.expires_at > $2";
+        "FROM grants g JOIN accounts ON accounts.id = g.account
+        WHERE g.id = $1 AND (g.expires_at > $2 OR EXISTS (SELECT 1 FROM guests WHERE account = g.account))";
     GRANTS = "SELECT", GRANT, "FROM grants g WHERE g.account = $1 ORDER BY g.created_at DESC, g.id LIMIT $2";
 
     PUBLISH_KEY = "INSERT INTO public_keys AS k (key, published_at, generation) VALUES ($1, $2, $3)

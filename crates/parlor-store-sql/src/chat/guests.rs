@@ -20,7 +20,7 @@ statements! {
     /// The password hash `!` matches no password. On PostgreSQL, guests who arrive at once may exceed the limit $4
     /// slightly.
     ADD_ACCOUNT = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
-        SELECT $1, $2, $2, $2, false, 0, '!', $3 WHERE (SELECT count(*) FROM guests) < $4";
+        SELECT $1, $2, $2, $2, false, 0, '!', $3 WHERE (SELECT count(*) FROM guests WHERE NOT unlimited) < $4";
     ADD = "INSERT INTO guests (account, seen_at) VALUES ($1, $2)";
     LINES = "SELECT {cardinality|json_array_length}(lines) FROM guests WHERE account = $1";
     LIFT_LIMIT = "UPDATE guests SET unlimited = true WHERE account = $1";
@@ -35,7 +35,7 @@ statements! {
         WHERE account = $1 AND (instr(lines, $4) OR json_array_length(lines) < $3)";
     SPEND_ANSWER = "UPDATE guests SET seen_at = $2, answers = answers + CASE WHEN unlimited THEN 0 ELSE 1 END
         WHERE account = $1 AND answers < $3";
-    SILENT = "SELECT account FROM guests WHERE seen_at < $1 LIMIT $2";
+    SILENT = "SELECT account FROM guests WHERE seen_at < $1 AND NOT unlimited LIMIT $2";
     LOCK = "SELECT 1 FROM guests WHERE account = $1 FOR UPDATE";
     REGISTER = "UPDATE accounts SET username = $2, folded = $3, name = $4, password = $5 WHERE id = $1";
     REMOVE = "DELETE FROM guests WHERE account = $1";

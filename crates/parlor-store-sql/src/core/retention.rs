@@ -56,6 +56,7 @@ statements! {
         WHERE a.id = $1 FOR KEY SHARE OF a", KEEP_LATER_USE;
     USE_WORLD = "INSERT INTO person_uses AS u (owner, world, used_at)
         SELECT id, $2,", TIME_OF_USE, "FROM accounts WHERE id = $1 FOR KEY SHARE", KEEP_LATER_USE;
+    USE_GUEST = "UPDATE guests SET seen_at = greatest(seen_at, $2) WHERE account = $1";
 
     IDLE_CHATS = "SELECT id, owner FROM sessions WHERE", IS_IDLE_CHAT, "AND id > $2 ORDER BY id LIMIT $3";
     IDLE_ROOMS = "SELECT id, owner FROM rooms WHERE", IS_IDLE_ROOM, "AND id > $2 ORDER BY id LIMIT $3";
@@ -150,6 +151,7 @@ impl RetentionStore for dyn Database {
                 query!(USE_WORLD_OF_TALK, account, talk, now),
             ],
             UsedThing::Notebook(world) => vec![query!(USE_WORLD, account, world, now)],
+            UsedThing::GuestCookie => vec![query!(USE_GUEST, account, now)],
         };
         self.execute_each("record a use", queries).await
     }

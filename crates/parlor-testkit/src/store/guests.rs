@@ -9,6 +9,7 @@ use parlor_model::people::account::{Account, Username};
 use parlor_model::talks::talk::Talk;
 use parlor_ports::accounts::CreateResult;
 use parlor_ports::guests::GuestSpending;
+use parlor_ports::retention::UsedThing;
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -38,7 +39,16 @@ pub async fn a_guest_without_a_limit_spends_nothing(store: Arc<dyn Store>) {
         }
     }
     assert_eq!(store.guest_lines(id).await, Ok(Some(0)));
-    assert_eq!(store.silent_guests(at(1), 9).await, Ok(Vec::new()));
+    assert_eq!(store.silent_guests(at(99), 9).await, Ok(Vec::new()));
+}
+
+pub async fn a_visit_keeps_a_guest(store: Arc<dyn Store>) {
+    assert_eq!(store.add_guest(&guest(ann()), 1).await, Ok(true));
+    let visit = store.record_use(ann(), &UsedThing::GuestCookie, at(5));
+    assert_eq!(visit.await, Ok(()));
+    assert_eq!(store.silent_guests(at(4), 9).await, Ok(Vec::new()));
+    let silent = store.silent_guests(at(6), 9).await;
+    assert_eq!(silent, Ok(vec![AccountId(ann())]));
 }
 
 /// The line limit holds under concurrency, and resending a line doesn't count against it.

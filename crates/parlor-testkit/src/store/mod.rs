@@ -256,6 +256,7 @@ macro_rules! store_conformance {
             a_piece_of_a_room_ends_at_its_bytes
             a_guest_says_ten_lines_and_becomes_an_account
             a_guest_without_a_limit_spends_nothing
+            a_visit_keeps_a_guest
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world
             a_line_keeps_all_its_marks_in_a_chat_and_in_a_room

@@ -26,6 +26,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use uuid::Uuid;
 
+/// The longest time for which browsers keep a cookie.
+const GUEST_COOKIE_LIFE: chrono::TimeDelta = chrono::TimeDelta::days(400);
+
 /// A request for a new account.
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(default)]
@@ -370,13 +373,17 @@ pub(super) async fn signed_in_response(
     token: &GrantToken,
     headers: &HeaderMap,
 ) -> Result<Response, Problem> {
+    let life = if account.username.is_guest() {
+        GUEST_COOKIE_LIFE
+    } else {
+        GRANT_LIFE
+    };
     let mut response = no_store(Json(SignedIn {
         account: Some(Account::with_details(&*service.auth.store, account).await?),
         csrf: Some(token.csrf()),
         sign_up: service.sign_up.into(),
     }));
-    let seconds = GRANT_LIFE.num_seconds();
-    set_cookie(&mut response, &token.reveal(), seconds, headers);
+    set_cookie(&mut response, &token.reveal(), life.num_seconds(), headers);
     Ok(response)
 }
 
@@ -385,6 +392,7 @@ pub(super) async fn signed_in_response(
     responses((status = 200, body = SignedIn, description = "Somebody, or nobody.")))]
 pub(crate) async fn session(
     State(service): State<AuthService>,
+    FromHere(is_here): FromHere,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let mut session = SignedIn {
@@ -393,6 +401,13 @@ pub(crate) async fn session(
         sign_up: service.sign_up.into(),
     };
     if let Some((account, cookie)) = service.account_of_cookie(&headers).await? {
+        if is_here {
+            service.keep_guest_from_here(&account).await?;
+        }
+        if account.username.is_guest() {
+            // Each visit renews a guest's cookie, which is their only way to their talks.
+            return signed_in_response(&service, account, &cookie, &headers).await;
+        }
         session.account = Some(Account::with_details(&*service.auth.store, account).await?);
         session.csrf = Some(cookie.csrf());
     }
