@@ -1,6 +1,8 @@
 //! The gateway: options in, router out.
 
-use crate::admission::{AccountGate, limit_requests, require_storage, restrict_players};
+use crate::admission::{
+    AccountGate, limit_requests, mark_operator, require_storage, restrict_players,
+};
 use crate::api::accounts::me::sign_ins;
 use crate::api::chat::elsewhere;
 use crate::api::chat::endpoint::{self, ChatEndpoint};
@@ -16,6 +18,7 @@ use crate::middleware::deadline::deadline;
 use crate::middleware::drain_body::drain_body;
 use crate::middleware::guard::{HostGuard, guard};
 use crate::middleware::observe::{measure, panicked};
+use crate::operator::BehindProxy;
 use crate::operator::Ops;
 use crate::options::{AuthMode, GatewayOptions};
 use crate::problem::Problem;
@@ -24,9 +27,9 @@ use crate::responses::send_in_pieces;
 use crate::state::AppState;
 use crate::web::serve_page_as_fallback;
 use crate::{docs, quota};
-use axum::Router;
 use axum::middleware::{from_fn, from_fn_with_state, map_request_with_state};
 use axum::routing::post;
+use axum::{Extension, Router};
 use parking_lot::Mutex;
 use parlor_accounts::{AccountError, Auth, forget_silent_guests};
 use parlor_characters::Characters;
@@ -57,7 +60,7 @@ impl Gateway {
         let app = AppState::new(options);
         let routes = Mutex::new(CachedRoutes {
             edition_numbers: editions(&app.worlds.all()).collect(),
-            router: all_routes(&app),
+            router: marked_if_behind_proxy(all_routes(&app), &app),
         });
         Self { app, routes }
     }
@@ -89,7 +92,7 @@ impl Gateway {
         if !editions(&worlds).eq(routes.edition_numbers.iter().copied()) {
             *routes = CachedRoutes {
                 edition_numbers: editions(&worlds).collect(),
-                router: all_routes(&self.app),
+                router: marked_if_behind_proxy(all_routes(&self.app), &self.app),
             };
         }
         routes.router.clone()
@@ -98,6 +101,13 @@ impl Gateway {
 
 fn editions(worlds: &[Arc<World>]) -> impl Iterator<Item = u64> {
     worlds.iter().map(|world| world.edition.number)
+}
+
+fn marked_if_behind_proxy(router: Router, options: &GatewayOptions) -> Router {
+    match BehindProxy::of(options.address.public_url.as_deref()) {
+        Some(mark) => router.layer(Extension(mark)),
+        None => router,
+    }
 }
 
 /// Everything that a gateway serves for the worlds that it has now.
@@ -117,7 +127,7 @@ fn all_routes(app: &AppState) -> Router {
             app.auth.clone(),
             last_use::record_request,
         ))
-        .merge(health("gateway", options))
+        .merge(health("gateway", app))
         .merge(auth_routes(&options.sign_in, routes::auth()))
         .merge(guest_routes(options))
         .merge(sign_ins::watch_router(app.clone()))
@@ -178,7 +188,8 @@ pub fn characters_router(options: GatewayOptions) -> Router {
     let guard = HostGuard::new(&app.allowed_hosts, HashSet::new());
     let characters = with_account_limits(routes::chat_characters(), &app);
     let router = characters.merge(health("characters", &app));
-    with_common_middleware(router, guard, app.limits, &app.memory)
+    let router = with_common_middleware(router, guard, app.limits, &app.memory);
+    marked_if_behind_proxy(router, &app)
 }
 
 /// Serves these routes under the limits of each account, and the costly ones under its rate limit too.
@@ -192,12 +203,13 @@ fn with_account_limits(routes: OpenApiRouter<AppState>, app: &AppState) -> Route
         .route_layer(from_fn_with_state(app.admission.clone(), limit_requests))
 }
 
-fn health(role: &str, options: &GatewayOptions) -> Router {
+fn health(role: &str, app: &AppState) -> Router {
     let vitals = Vitals {
         role: role.to_owned(),
-        store: options.store.clone(),
-        bus: options.bus.clone(),
-        metrics: options.metrics.clone(),
+        store: app.store.clone(),
+        bus: app.bus.clone(),
+        metrics: app.metrics.clone(),
+        auth: Some(app.auth.clone()),
     };
     routes::vitals().with_state(vitals).into()
 }
@@ -245,12 +257,13 @@ fn talk_routes(app: &AppState) -> Router {
         &app.auth,
         &app.admission,
     );
+    let operators = from_fn_with_state(app.admission.clone(), mark_operator);
     let room_routes = with_talk_middleware(
         routes::room_talk().with_state(app.clone()),
         &app.auth,
         &app.admission,
     )
-    .merge(rooms::connection::router(endpoint.clone()));
+    .merge(rooms::connection::router(endpoint.clone()).route_layer(operators.clone()));
 
     let serves_chats_here = app.chat_endpoint
         && app.chat.is_some()
@@ -263,7 +276,7 @@ fn talk_routes(app: &AppState) -> Router {
     if serves_chats_here {
         return session_routes
             .merge(room_routes)
-            .merge(endpoint::router(endpoint));
+            .merge(endpoint::router(endpoint).route_layer(operators));
     }
 
     let session_routes = diverting_chats(session_routes, app, RouteFamily::Sessions);

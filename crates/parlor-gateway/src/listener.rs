@@ -59,6 +59,7 @@ pub fn role_router(options: RoleListener) -> Router {
         store: options.store,
         bus: options.bus,
         metrics: options.metrics,
+        auth: None,
     };
     // Only the responses of chats are large enough to be cached.
     let cache = options

@@ -37,6 +37,61 @@ pub(crate) struct Operator;
 #[derive(Clone, Copy)]
 pub(crate) struct ForeignPage;
 
+/// Marks every request to a server whose `public_url` has `https`. Parlor serves plain HTTP, so a proxy stands in front of
+/// it, and a request from this machine may be that proxy's.
+#[derive(Clone)]
+pub(crate) struct BehindProxy {
+    public_host: String,
+}
+
+impl BehindProxy {
+    pub(crate) fn of(public_url: Option<&str>) -> Option<Self> {
+        let public_host = host_of(public_url?.strip_prefix("https://")?).to_owned();
+        Some(Self { public_host })
+    }
+}
+
+/// Where a request comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Sender {
+    ThisMachine,
+    /// This machine, or a proxy on it that leaves no mark on a request.
+    ThisMachineOrProxy,
+    Proxy,
+    /// Another machine, or a page of another site.
+    Elsewhere,
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for Sender {
+    type Rejection = Infallible;
+
+    /// Not every proxy adds a header. But its request usually carries the server's public name, or uses HTTP/1.0, as
+    /// nginx before 1.29.7 does by default.
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Infallible> {
+        let is_peer_loopback = ConnectInfo::<SocketAddr>::from_request_parts(parts, &())
+            .await
+            .is_ok_and(|peer| peer.0.ip().to_canonical().is_loopback());
+        let behind_proxy = parts.extensions.get::<BehindProxy>();
+        let has_public_name = behind_proxy.is_some_and(|proxy| {
+            host_names(parts).any(|host| host.eq_ignore_ascii_case(&proxy.public_host))
+        });
+        let is_proxied = has_proxy_header(&parts.headers)
+            || parts.version <= Version::HTTP_10
+            || has_public_name
+            || (is_peer_loopback && !host_names(parts).all(is_local));
+
+        Ok(if is_proxied {
+            Self::Proxy
+        } else if !is_peer_loopback || is_from_foreign_page(parts) {
+            Self::Elsewhere
+        } else if behind_proxy.is_some() {
+            Self::ThisMachineOrProxy
+        } else {
+            Self::ThisMachine
+        })
+    }
+}
+
 /// Whether a request was made on this machine, and not through a proxy.
 pub(crate) struct FromHere(pub(crate) bool);
 
@@ -65,6 +120,13 @@ pub(crate) async fn check(
     match ops {
         Ops::Open => Ok(()),
         Ops::Loopback if is_admin || is_from_here(parts).await => Ok(()),
+        Ops::Loopback if parts.extensions.get::<BehindProxy>().is_some() => {
+            Err(Problem::forbidden(
+                "not_operator",
+                "only a signed-in administrator may do this, because the server is behind a proxy (its public_url has \
+             https): make one with 'parlor account create NAME --admin'",
+            ))
+        }
         Ops::Loopback => Err(not_operator()),
         Ops::Off => Err(Problem::forbidden(
             "ops_off",
@@ -78,22 +140,13 @@ pub(crate) fn not_operator() -> Problem {
     Problem::forbidden(
         "not_operator",
         "only a caller on the server's own machine (as 'localhost', without a proxy), or a signed-in \
-         administrator, may do this: start the server with --ops open to allow everybody",
+         administrator, may do this: make one with 'parlor account create NAME --admin'",
     )
 }
 
-/// True for a request made on this machine. A proxied request also comes from here, and not every proxy adds a
-/// header. But such a request usually carries the server's public name, or uses HTTP/1.0, as nginx before 1.29.7
-/// does by default.
+/// True for a request that was certainly made on this machine.
 pub(crate) async fn is_from_here(parts: &mut Parts) -> bool {
-    let is_peer_loopback = ConnectInfo::<SocketAddr>::from_request_parts(parts, &())
-        .await
-        .is_ok_and(|peer| peer.0.ip().to_canonical().is_loopback());
-    is_peer_loopback
-        && !is_from_foreign_page(parts)
-        && parts.version > Version::HTTP_10
-        && !has_proxy_header(&parts.headers)
-        && host_names(parts).all(is_local)
+    Sender::from_request_parts(parts, &()).await == Ok(Sender::ThisMachine)
 }
 
 fn has_proxy_header(headers: &HeaderMap) -> bool {

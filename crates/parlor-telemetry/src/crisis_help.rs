@@ -1,13 +1,12 @@
 //! Counts how often crisis help is shown.
 
-use crate::metric;
 use chrono::NaiveDate;
 use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::usage::{BudgetDay, Usage, UsageEntry, UsageStore};
 
-/// Records that crisis help was shown to a person who mentioned suicide or self-harm: in the metrics and, per day,
-/// in the store. Nothing identifies the person.
+/// Records that crisis help was shown to a person who mentioned suicide or self-harm, as a count for the day in the
+/// store. It is no metric, because in a household the time alone would point to the person.
 ///
 /// # Errors
 /// Fails if the store did not confirm the count.
@@ -16,7 +15,6 @@ pub async fn count_crisis_help(
     world: &Slug,
     day: NaiveDate,
 ) -> PortResult<()> {
-    metrics::counter!(metric::CRISIS_HELP, "world" => world.to_string()).increment(1);
     let entry = UsageEntry {
         budget_day: BudgetDay {
             world: world.clone(),

@@ -79,8 +79,6 @@ declare_metrics! {
     MODEL_BREAKER = "parlor_model_breaker_state", describe_gauge;
     /// Lines that a fallback spoke instead of a language model that was asked (`world`).
     MODEL_FALLBACKS = "parlor_model_fallbacks_total", describe_counter;
-    /// Times that help was shown to somebody who spoke of killing or harming themselves (`world`).
-    CRISIS_HELP = "parlor_crisis_help_total", describe_counter;
     /// People whose companions had their turn in a run (`world`, `outcome`: talked, or why they did not).
     RUN_PEOPLE = "parlor_run_people_total", describe_counter;
     /// Companions that ran away (`world`).

@@ -69,6 +69,7 @@ impl Rule {
         let is_admin = caller == Caller::Admin;
         let (may, refusal) = match self {
             Self::Public => (true, Told::Yes),
+            Self::Direct => (caller == Caller::Machine, Told::Forbidden),
             Self::Look => (is_open || is_admin, Told::Forbidden),
             Self::Costs => (is_open || operates, Told::Forbidden),
             Self::Meet => (is_open || has_signed_in, Told::SignIn),

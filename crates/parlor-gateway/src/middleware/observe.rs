@@ -24,11 +24,23 @@ pub(crate) const PAGE_ROUTE: &str = "page";
 #[derive(Debug, Clone)]
 pub(crate) struct RouteLabel(pub(crate) &'static str);
 
+/// True for a route that people use in a crisis. Such a request is neither counted nor traced, because in a household
+/// its time would point to a person.
+fn is_about_crisis(route: &MatchedPath) -> bool {
+    matches!(
+        route.as_str().rsplit('/').next(),
+        Some("help" | "false-alarm")
+    )
+}
+
 /// Counts and times requests by route template (a live-event stream: until it begins).
 pub(crate) async fn measure(request: Request, next: Next) -> Response {
     let started_at = Instant::now();
     let method = request.method().clone();
     let matched = request.extensions().get::<MatchedPath>().cloned();
+    if matched.as_ref().is_some_and(is_about_crisis) {
+        return as_problem(next.run(request).await);
+    }
     let span = RequestSpan::of(&request);
     let handling = next.run(request);
     let raw_response = match &span {

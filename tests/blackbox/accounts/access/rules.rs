@@ -1,14 +1,16 @@
 //! The rules: an operation of the document that has none here fails the test.
 
 use Rule::{
-    Administrator, BackendKey, BotKey, Close, Costs, Game, Listen, Look, Meet, Operate, Operator,
-    Owner, Public, SignedIn,
+    Administrator, BackendKey, BotKey, Close, Costs, Direct, Game, Listen, Look, Meet, Operate,
+    Operator, Owner, Public, SignedIn,
 };
 
 /// The callers for whom an operation succeeds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Rule {
     Public,
+    /// Everybody who doesn't come through a proxy.
+    Direct,
     /// Those who may enter the world: everybody for an open one, administrators for the others.
     Look,
     /// As [`Rule::Look`], and whoever may operate the server.
@@ -179,7 +181,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /me/sign-ins", SignedIn),
     ("GET /me/topics", Owner),
     ("GET /me/usage", SignedIn),
-    ("GET /metrics", Public),
+    ("GET /metrics", Direct),
     ("GET /ready", Public),
     ("GET /session", Public),
     ("GET /states", Look),

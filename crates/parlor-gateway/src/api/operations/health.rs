@@ -1,11 +1,15 @@
 //! Health, readiness and metrics, shared by the gateway and each role's listener.
 
 use crate::api::operations::metrics::metrics_response;
+use crate::auth::bearer;
 use crate::described::ToSchema;
+use crate::operator::Sender;
+use crate::problem::Problem;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
+use parlor_accounts::Auth;
 use parlor_macros::operation;
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
@@ -25,6 +29,8 @@ pub(crate) struct Vitals {
     pub(crate) store: Arc<dyn StoreAdmin>,
     pub(crate) bus: Arc<dyn Bus>,
     pub(crate) metrics: Arc<Registry>,
+    /// Checks API keys; `None` for a role that no proxy leads to.
+    pub(crate) auth: Option<Auth>,
 }
 
 /// Is the process alive?
@@ -82,12 +88,34 @@ async fn check_dependency(
     }
 }
 
-/// Figures for Prometheus.
+/// Figures for Prometheus
+///
+/// They are not served through a proxy. If `public_url` has `https`, a caller on the server's own machine can't be told from
+/// the proxy, and needs an API key.
 #[operation(get, path = "/metrics", tag = "operation",
-    responses((status = 200, body = String, content_type = "text/plain",
-        description = "Prometheus text format; OpenMetrics, with exemplars, where `Accept` asks for it.")))]
-pub(crate) async fn metrics(State(vitals): State<Vitals>, headers: HeaderMap) -> Response {
-    metrics_response(&vitals.metrics, &headers)
+    responses(
+        (status = 200, body = String, content_type = "text/plain",
+            description = "Prometheus text format; OpenMetrics, with exemplars, where `Accept` asks for it."),
+        (status = 403, description = "`behind_proxy`"),
+    ))]
+pub(crate) async fn metrics(
+    State(vitals): State<Vitals>,
+    sender: Sender,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let is_allowed = match (sender, vitals.auth.as_ref().zip(bearer(&headers))) {
+        (Sender::ThisMachine | Sender::Elsewhere, _) => true,
+        (Sender::ThisMachineOrProxy, Some((auth, secret))) => auth.key(secret).await.is_ok(),
+        (Sender::ThisMachineOrProxy | Sender::Proxy, _) => false,
+    };
+    if !is_allowed {
+        return Err(Problem::forbidden(
+            "behind_proxy",
+            "the metrics are not served through a proxy: ask the server directly, by its IP address or as localhost. If \
+             its public_url has https, a caller on its own machine also sends a key from 'parlor key create' as a bearer token",
+        ));
+    }
+    Ok(metrics_response(&vitals.metrics, &headers))
 }
 
 /// The process is alive.

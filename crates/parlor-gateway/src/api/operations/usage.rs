@@ -65,9 +65,10 @@ pub(crate) async fn model_usage(
 
     let enterable = app.enterable_worlds(&viewer);
     let may_enter = |name: &str| enterable.iter().any(|world| world.name.as_str() == name);
-    // The counts of crisis help are about people, so even operators see them only for worlds that
-    // they may enter.
-    report.crisis_help.retain(|day| may_enter(&day.world));
+    // The counts of crisis help are about people, so only operators see them, and only for worlds that they may enter.
+    report
+        .crisis_help
+        .retain(|day| sees_all && may_enter(&day.world));
     if !sees_all {
         restrict_to_worlds(&mut report, may_enter);
     }
