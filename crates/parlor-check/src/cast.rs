@@ -253,6 +253,7 @@ impl CastEntry<'_> {
         let table = self.table;
         let persona = match &card {
             Some(card) if table.persona.is_empty() => card.persona(),
+            None if table.persona.is_empty() => table.about.clone(),
             _ => table.persona.clone(),
         };
         let card_style = card.as_ref().map(|card| card.style());

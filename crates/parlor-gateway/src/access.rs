@@ -13,7 +13,7 @@
 //! | --- | --- | --- | --- |
 //! | [`Viewer::may_list`] | everybody | the owner | the owner |
 //! | [`CastView::may_see`], and talk with | everybody | everybody who knows the id | the owner |
-//! | [`Viewer::may_read_persona`] | the owner; everybody in an open world, where the operator made them | the owner | the owner |
+//! | [`Viewer::may_read_persona`] | the owner, or else the operators who may enter the world | the owner | the owner |
 //!
 //! Only administrators may enter a world with `access = "session"` as a whole. People's own data in such a world has
 //! separate routes, which take a [`Person`].
@@ -222,6 +222,12 @@ impl Viewer {
 
     /// True if they may read the character's persona. For a user's own character, that is the system prompt.
     pub(crate) fn may_read_persona(&self, world: &World, character: &Character) -> bool {
+        self.owns(character)
+            || (character.owner.is_none() && self.may_moderate() && self.may_enter(world))
+    }
+
+    /// True if they may read what the creator of the character's card has written for people.
+    pub(crate) fn may_read_notes(&self, world: &World, character: &Character) -> bool {
         self.owns(character) || (character.owner.is_none() && world.access == Access::Open)
     }
 

@@ -352,7 +352,7 @@ pub struct Character {
     pub slug: String,
     /// Display name.
     pub name: String,
-    /// Who they are; null in a world for signed-in people, and for a character whom somebody else made.
+    /// Who they are, for a language model. Only their owner gets it, or an operator if they have none.
     #[schema(required = true)]
     pub persona: Option<String>,
     /// Who they are, for visitors.
@@ -707,25 +707,17 @@ impl Character {
         world: &parlor_world::World,
         character: &parlor_world::Character,
     ) -> Option<String> {
-        let may_read = viewer.may_read_persona(world, character);
-        // People read a companion's persona when they choose one.
-        let is_companion_kind = world.mechanics.contains_key("group")
-            && character.origin == parlor_world::Origin::World;
-
         let about = character.about.trim();
         if !about.is_empty() {
             return Some(about.to_owned());
         }
-        if !may_read && !is_companion_kind {
-            return None;
-        }
 
-        // A card's description is for the model and may give the story away; its creator's notes are for people.
-        let introduction = match &character.card {
-            Some(card) if !is_companion_kind => card.blurb(),
-            _ => character.description().trim().to_owned(),
-        };
-        (!introduction.is_empty()).then_some(introduction)
+        // A persona is for the model and may give the story away, but the notes of a card's creator are for people.
+        let card = character.card.as_ref()?;
+        viewer
+            .may_read_notes(world, character)
+            .then(|| card.blurb())
+            .filter(|notes| !notes.is_empty())
     }
 
     /// A character without its description. `present` says whether a running role acts for it.

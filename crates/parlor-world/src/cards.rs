@@ -67,7 +67,7 @@ impl Character {
         }
     }
 
-    /// Who they are, for a language model and for people: what the world says, or else what their card says.
+    /// Who they are, for a language model: what the world says, or else what their card says.
     pub fn description(&self) -> Cow<'_, str> {
         match &self.card {
             Some(card) if self.persona.is_empty() => card.persona().into(),

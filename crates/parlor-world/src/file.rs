@@ -299,10 +299,10 @@ pub struct CharacterTable {
     /// The name in URLs: lower-case letters, digits and single hyphens inside. Default: derived from the name.
     #[schemars(with = "String")]
     pub slug: Option<String>,
-    /// Who they are, for a language model and for people.
+    /// Who they are, for a language model. Only operators can read it. Default: what their card says, or else `about`.
     #[schemars(length(max = 20_000))]
     pub persona: String,
-    /// Who they are, for visitors. Default: the persona, if everybody may read it (access = "open").
+    /// Who they are, for visitors and for other characters.
     #[schemars(length(max = 2000))]
     pub about: String,
     /// What they want, in a sentence. It is shown only to their language model.

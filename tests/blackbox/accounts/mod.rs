@@ -12,3 +12,4 @@ mod requests_at_once;
 mod signing_in;
 mod signing_out;
 mod storage;
+mod visitors;

@@ -45,7 +45,7 @@ impl Candidate {
         Self {
             character: character.slug.to_string(),
             name: character.name.to_string(),
-            about: character.description().trim().to_owned(),
+            about: character.about.trim().to_owned(),
             likes: character.likes.clone(),
             dislikes: character.dislikes.clone(),
         }
