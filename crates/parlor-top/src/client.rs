@@ -9,6 +9,7 @@ use super::panes::Tab;
 use anyhow::{Context, bail};
 use futures::StreamExt;
 use parlor_console::sse::{SseEvent, SseParser};
+use parlor_model::text::server_url::redact;
 use reqwest::{Client, Response, Url};
 use serde::de::DeserializeOwned;
 use std::error::Error;
@@ -50,7 +51,12 @@ impl ApiClient {
         let base = Url::parse(&format!("{}/", url.trim_end_matches('/')))
             .ok()
             .filter(|base| matches!(base.scheme(), "http" | "https"))
-            .with_context(|| format!("'{url}' is not a URL like http://127.0.0.1:8000"))?;
+            .with_context(|| {
+                format!(
+                    "'{url}' is not a URL like http://127.0.0.1:8000",
+                    url = redact(url)
+                )
+            })?;
         let client = parlor_console::http::client_for(url)
             .connect_timeout(ANSWER_TIME_MAX)
             .read_timeout(SILENCE_MAX)

@@ -28,9 +28,25 @@ pub(super) fn read() -> anyhow::Result<Vec<(String, String)>> {
 }
 
 fn parse(text: &str) -> anyhow::Result<Vec<(String, String)>> {
-    dotenvy::from_read_iter(text.as_bytes()).collect::<Result<_, _>>().context(
-        ".env has a line that is not NAME=value (put a value with spaces or backslashes in single quotes)",
-    )
+    let pairs = dotenvy::from_read_iter(text.as_bytes()).collect::<Result<_, _>>();
+    // The library's error quotes the line, which may hold a key.
+    pairs.map_err(|error| {
+        let number = match &error {
+            dotenvy::Error::LineParse(quoted, _) => line_number(text, quoted),
+            _ => None,
+        };
+        let place = number.map_or_else(|| FILE.to_owned(), |number| format!("{FILE}:{number}"));
+        anyhow::anyhow!(
+            "{place}: a line is not NAME=value (put a value with spaces or backslashes in single quotes, and one with \
+             an apostrophe in double quotes)"
+        )
+    })
+}
+
+/// The number of the line on which `quoted` begins.
+fn line_number(text: &str, quoted: &str) -> Option<usize> {
+    let before = &text[..text.find(quoted.trim())?];
+    Some(before.matches('\n').count() + 1)
 }
 
 /// If the value on this line is a Windows path, returns the line with that path escaped. Otherwise `C:\new` would get a
@@ -150,6 +166,16 @@ mod tests {
         }
         assert_eq!(value_of(r"A_DIR=my\ data"), "my data");
         assert_eq!(value_of(r"A_DIR=data\\new"), r"data\new");
+    }
+
+    #[test]
+    fn a_mistake_is_reported_by_its_line_and_never_quoted() {
+        for line in ["KEY: SECRET", "SECRET-1", "KEY=my SECRET", "KEY=it'sSECRET"] {
+            let error = parse(&format!("A=1\n{line}\nB=SECRET")).unwrap_err();
+            let message = format!("{error:#}");
+            assert!(message.starts_with(".env:2:"), "{line}: {message}");
+            assert!(!message.contains("SECRET"), "{message}");
+        }
     }
 
     #[test]

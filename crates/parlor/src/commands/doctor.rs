@@ -16,6 +16,7 @@ use parlor_console::http::client_for;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute};
 use parlor_model::process::cached::DataCache;
+use parlor_model::text::server_url::redact;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Bus, InboxStatus, Ownership};
@@ -638,16 +639,19 @@ async fn gateway_finding(url: &str) -> Finding {
     let client = client_for(url).timeout(ANSWER_WITHIN).build();
     match async { client?.get(&ready_url).send().await }.await {
         Ok(response) if response.status().is_success() => {
-            Finding::good("gateway", format!("{url} is ready"))
+            Finding::good("gateway", format!("{url} is ready", url = redact(url)))
         }
         Ok(response) => Finding::bad(
             "gateway",
-            format!("{url} answers {}", response.status()),
-            format!("see what it lacks: curl {ready_url}"),
+            format!("{url} answers {}", response.status(), url = redact(url)),
+            format!(
+                "see what it lacks: curl {ready_url}",
+                ready_url = redact(&ready_url)
+            ),
         ),
         Err(_) => Finding::bad(
             "gateway",
-            format!("nobody answers at {url}"),
+            format!("nobody answers at {url}", url = redact(url)),
             "start it (`parlor up` or `parlor run gateway`), or name its address with --url",
         ),
     }

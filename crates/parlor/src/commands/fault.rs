@@ -6,6 +6,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::plain;
 use parlor_model::steps::injected_fault::FaultKind;
+use parlor_model::text::server_url::redact;
 use parlor_server::flags::ServerArgs;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -66,11 +67,14 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
         .send()
         .await
         .with_context(|| {
-            format!("nobody answers at {url}: start a server with parlor up --faults")
+            format!(
+                "nobody answers at {url}: start a server with parlor up --faults",
+                url = redact(url)
+            )
         })?
         .json()
         .await
-        .with_context(|| format!("the server at {url} is not Parlor"))?;
+        .with_context(|| format!("the server at {url} is not Parlor", url = redact(url)))?;
     if answer["enabled"] != true {
         let detail = answer["detail"].as_str();
         bail!(plain(detail.unwrap_or(

@@ -5,6 +5,7 @@ use super::direct_client;
 use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
+use parlor_model::text::server_url::redact;
 use std::time::Duration;
 
 /// How long the server may take to answer.
@@ -16,7 +17,7 @@ pub(crate) async fn run(url: &str) -> anyhow::Result<ExitStatus> {
     let answer = request
         .send()
         .await
-        .with_context(|| format!("nobody answers at {url}"))?;
+        .with_context(|| format!("nobody answers at {url}", url = redact(url)))?;
     let ready = answer.status().is_success();
     say(&answer.text().await?)?;
     Ok(ExitStatus::success_if(ready))

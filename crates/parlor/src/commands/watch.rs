@@ -10,6 +10,7 @@ use parlor_console::render::Terminal;
 use parlor_console::sse::{SseEvent, SseParser};
 use parlor_console::{ExitStatus, reader};
 use parlor_model::conversations::pace::Pace;
+use parlor_model::text::server_url::redact;
 use parlor_model::{Conversation, ConversationId};
 use parlor_ports::store::Happening;
 use parlor_server::flags::ServerArgs;
@@ -101,7 +102,10 @@ async fn full_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
 }
 
 fn no_server(url: &str) -> String {
-    format!("no server answers at {url}: start one with `parlor up`")
+    format!(
+        "no server answers at {url}: start one with `parlor up`",
+        url = redact(url)
+    )
 }
 
 impl WatchTarget {

@@ -1,6 +1,7 @@
 //! Checks that an SQLite store is intact, writable, and has space to grow.
 
 use super::Finding;
+use parlor_model::text::server_url::redact;
 use parlor_os::files;
 use parlor_server::config::Settings;
 use parlor_server::process::resolve::store_file;
@@ -26,7 +27,8 @@ pub(super) fn foreign_store(settings: &Settings, url: &str) -> Option<Finding> {
         "store",
         format!(
             "the server at {url} doesn't use {}, so its store is not examined",
-            database.display()
+            database.display(),
+            url = redact(url)
         ),
         "run this on the server's machine, with the server's --data-dir or --store",
     ))

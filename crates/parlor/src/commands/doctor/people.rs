@@ -8,6 +8,7 @@ use parlor_accounts::issuer_addresses::describe_change;
 use parlor_accounts::{TokenError, Verifier};
 use parlor_console::http::client_for;
 use parlor_gateway::GrpcCourier;
+use parlor_model::text::server_url::redact;
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
@@ -94,9 +95,19 @@ async fn auth_finding(config: &Config, client: &Client, gateway: &str) -> Findin
     let answer = match client.get(&url).send().await {
         Ok(answer) if answer.status().is_success() => answer.json::<Value>().await,
         Ok(answer) => {
-            return Finding::bad("auth", format!("{url} answers {}", answer.status()), remedy);
+            return Finding::bad(
+                "auth",
+                format!("{url} answers {}", answer.status(), url = redact(&url)),
+                remedy,
+            );
         }
-        Err(_) => return Finding::bad("auth", format!("nobody answers at {base}"), remedy),
+        Err(_) => {
+            return Finding::bad(
+                "auth",
+                format!("nobody answers at {base}", base = redact(base)),
+                remedy,
+            );
+        }
     };
 
     let key_count = answer
@@ -105,9 +116,16 @@ async fn auth_finding(config: &Config, client: &Client, gateway: &str) -> Findin
     match key_count {
         Some(key_count @ 1..) => Finding::good(
             "auth",
-            format!("{base} answers, with {key_count} public key(s)"),
+            format!(
+                "{base} answers, with {key_count} public key(s)",
+                base = redact(base)
+            ),
         ),
-        _ => Finding::bad("auth", format!("{url} has no public key"), remedy),
+        _ => Finding::bad(
+            "auth",
+            format!("{url} has no public key", url = redact(&url)),
+            remedy,
+        ),
     }
 }
 
@@ -169,19 +187,24 @@ async fn chat_ws_finding(client: &Client, base: &str, token: Option<&str>) -> Fi
     let answer = match request.send().await {
         Ok(answer) if answer.status() == StatusCode::SWITCHING_PROTOCOLS => answer,
         Ok(answer) if answer.status() == StatusCode::NOT_FOUND => {
-            let detail = format!("nobody takes WebSockets at {base}");
+            let detail = format!("nobody takes WebSockets at {base}", base = redact(base));
             return Finding::bad("chat-ws", detail, start_remedy);
         }
         Ok(answer) => {
             let detail = format!(
                 "{base}/ws answers {} instead of a WebSocket",
-                answer.status()
+                answer.status(),
+                base = redact(base)
             );
             let remedy = "check that proxies pass upgrades on, and check PARLOR_ALLOWED_HOSTS";
             return Finding::bad("chat-ws", detail, remedy);
         }
         Err(_) => {
-            return Finding::bad("chat-ws", format!("nobody answers at {base}"), start_remedy);
+            return Finding::bad(
+                "chat-ws",
+                format!("nobody answers at {base}", base = redact(base)),
+                start_remedy,
+            );
         }
     };
 
@@ -198,22 +221,34 @@ fn finding_for_close_code(base: &str, code: Option<u16>, token: Option<&str>) ->
     match (code, token) {
         (Some(UNAUTHORIZED), None) => Finding::good(
             "chat-ws",
-            format!("{base} takes WebSockets (add --token to check a token too)"),
+            format!(
+                "{base} takes WebSockets (add --token to check a token too)",
+                base = redact(base)
+            ),
         ),
         (Some(NOT_FOUND), Some(_)) => Finding::good(
             "chat-ws",
-            format!("{base} takes WebSockets, and this token"),
+            format!(
+                "{base} takes WebSockets, and this token",
+                base = redact(base)
+            ),
         ),
         (Some(UNAUTHORIZED), Some(_)) => Finding::bad(
             "chat-ws",
-            format!("{base} refuses this token"),
+            format!("{base} refuses this token", base = redact(base)),
             "see the line 'token'; chat-ws must have the same store as the role that signs people in",
         ),
         (code, _) => Finding::bad(
             "chat-ws",
             match code {
-                Some(code) => format!("{base} closes the WebSocket with {code}"),
-                None => format!("{base} opens a WebSocket and says nothing"),
+                Some(code) => format!(
+                    "{base} closes the WebSocket with {code}",
+                    base = redact(base)
+                ),
+                None => format!(
+                    "{base} opens a WebSocket and says nothing",
+                    base = redact(base)
+                ),
             },
             "see its log; docs/reference/frames.md says what the code means",
         ),

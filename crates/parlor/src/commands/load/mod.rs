@@ -10,6 +10,7 @@ use clap::Args;
 use parlor_console::ExitStatus;
 use parlor_console::http::{client_for, is_this_machine};
 use parlor_console::output::say;
+use parlor_model::text::server_url::redact;
 use parlor_runtime::ids::random_id;
 use parlor_server::flags::{ServerArgs, SettingsArgs};
 use readers::ReaderPool;
@@ -70,11 +71,12 @@ pub(crate) async fn run(
 ) -> anyhow::Result<ExitStatus> {
     let base: Url = url
         .parse()
-        .with_context(|| format!("'{url}' is not a URL"))?;
+        .with_context(|| format!("'{url}' is not a URL", url = redact(url)))?;
     if !args.yes_i_own_this && !is_this_machine(&base) {
         bail!(
             "{base} is not this machine. Load costs its owner money and may take it down: if that is \
-             you, add --yes-i-own-this"
+             you, add --yes-i-own-this",
+            base = redact(base.as_str())
         );
     }
 

@@ -5,6 +5,7 @@ use anyhow::{Context, bail};
 use futures::StreamExt;
 use parking_lot::Mutex;
 use parlor_console::sse::SseParser;
+use parlor_model::text::server_url::redact;
 use reqwest::Url;
 use serde_json::Value;
 use std::collections::HashSet;
@@ -49,10 +50,9 @@ impl ReaderPool {
             if let Some(key) = &args.key {
                 request = request.bearer_auth(key);
             }
-            let answer = request
-                .send()
-                .await
-                .with_context(|| format!("no server answers at {base}"))?;
+            let answer = request.send().await.with_context(|| {
+                format!("no server answers at {base}", base = redact(base.as_str()))
+            })?;
             let status = answer.status();
             if !status.is_success() {
                 // A proxy's refusal may not be JSON.
