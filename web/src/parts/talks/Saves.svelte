@@ -11,7 +11,7 @@
   /** Saves the player's game in a world, loads it or starts it over. `onreplaced` is called once their talks are gone. */
   let { world, onreplaced }: { world: string; onreplaced: () => void } = $props();
 
-  const DELETED = 'Your present talks in this world are deleted, with all that you have found out or gained in them.';
+  const DELETED = 'Your present talks in this world are deleted, with all that you have found out or gained in them. Those that another person has joined stay as they are.';
 
   const saves = new Answer(() => listSaves(world), { keeps: true });
   /** The save that a new one would replace. */

@@ -15,6 +15,6 @@
   };
 </script>
 
-<Sheet title="Save or load" about="A save holds your values and all your talks in this world." {onclose}>
+<Sheet title="Save or load" about="A save holds your values and your talks in this world, except those that another person has joined." {onclose}>
   <Saves {world} onreplaced={goOn(world, name)} />
 </Sheet>
