@@ -410,7 +410,8 @@ def compose_file(file, content, base, all_of_it):
             settings(where, {k: v for k, v in env.items() if v})
             hosts(where, env, names_of(services))
             check(service.get("read_only") and service.get("cap_drop") == ["ALL"], where, "may do too much")
-            check("outside" in service["networks"] and "GEMINI_API_KEY" in env, where, "can't call a language model")
+            check("outside" in service["networks"] and env.get("PARLOR_LLM"), where, "can't call a language model")
+            check("GEMINI_API_KEY" not in env, where, "takes a key that is not in .env")
             if "build" in service:
                 build = (base / service["build"]["context"]).resolve()
                 check((build / service["build"]["dockerfile"]).is_file(), where, "is built by nothing")

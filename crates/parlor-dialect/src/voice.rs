@@ -4,7 +4,6 @@ use crate::gibberish::Gibberish;
 use crate::phrases::quotable;
 use async_trait::async_trait;
 use parlor_llm::dialect::LlmDialect;
-use parlor_llm::is_for_client;
 use parlor_model::text::nameless::said_to;
 use parlor_model::text::tidy;
 use parlor_model::{AnswerState, ConversationId, Name};
@@ -104,7 +103,7 @@ impl DialectWithFallback {
                 };
                 Ok(Utterance { text, ..said })
             }
-            Err(error) if is_for_client(&error, prompt) => Err(error),
+            Err(error) if prompt.refuses_fallback() => Err(error),
             // The caller can retry, or has to do without a line. A person in crisis always gets an answer.
             Err(error)
                 if !prompt.crisis.is_mentioned()

@@ -84,8 +84,6 @@ pub struct GatewayOptions {
     pub quota: Arc<dyn RequestQuota>,
     /// Whether to serve the web page as well as the API.
     pub serves_page: bool,
-    /// Whether a scripted line may be the fallback for a failed model on `/v1`.
-    pub v1_fallback: bool,
     /// Who may stop and start roles, replay and drop dead letters.
     pub ops: Ops,
     /// Host names (without port) under which the gateway may be called, besides `localhost` and

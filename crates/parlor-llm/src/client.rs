@@ -27,7 +27,7 @@ use parlor_telemetry::{exemplar, metric};
 
 use super::gate::Gate;
 use super::keys::ProviderKeys;
-use super::listing;
+use super::listing::{self, ListScope};
 use super::options::ClientOptions;
 use super::spec::{NamedModel, Provider};
 use super::transport::Transport;
@@ -96,7 +96,7 @@ impl Client {
 
     /// The names of the models at the same endpoint.
     pub(super) async fn listed_models(&self) -> Result<Vec<String>, ModelError> {
-        listing::chat_model_names(&self.transport, self.setup.clock.now()).await
+        listing::chat_model_names(&self.transport, ListScope::All, self.setup.clock.now()).await
     }
 
     fn error(&self, kind: ModelFault, message: &str) -> ModelError {
@@ -157,12 +157,13 @@ impl Model for Client {
 
     fn habits(&self) -> ModelHabits {
         let model = &self.transport.model;
+        let is_local = model.is_local() && !self.transport.is_forwarded();
         ModelHabits {
-            is_local: model.is_local(),
+            is_local,
             takes_one_call: self.gate.queue.has_one_slot(),
             // Ollama caches one prompt per slot, and uses a second slot only for a call that arrives while the first is
             // busy.
-            caches_one_prompt: model.is_local() && model.provider() == Provider::Ollama,
+            caches_one_prompt: is_local && model.provider() == Provider::Ollama,
             idle_for: self.gate.queue.idle_for(),
             ..self.transport.habits(self.setup.clock.now())
         }

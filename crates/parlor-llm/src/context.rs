@@ -60,6 +60,7 @@ pub(super) struct ReportedContext {
     size: Mutex<Option<(Option<ContextSize>, Instant)>>,
     ignores_tools: AtomicBool,
     is_small: AtomicBool,
+    is_forwarded: AtomicBool,
 }
 
 impl ReportedContext {
@@ -70,6 +71,10 @@ impl ReportedContext {
 
     pub(super) fn is_small(&self) -> bool {
         self.is_small.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn is_forwarded(&self) -> bool {
+        self.is_forwarded.load(Ordering::Relaxed)
     }
 
     fn note_parameters(&self, count: &Value) {
@@ -134,6 +139,8 @@ impl ReportedContext {
                 let show = http.post(format!("{base}/api/show"));
                 let shown = fetch_json(show.json(&json!({ "model": name }))).await?;
                 self.note_parameters(&shown["model_info"]["general.parameter_count"]);
+                let is_forwarded = super::listing::remote_host(&shown).is_some();
+                self.is_forwarded.store(is_forwarded, Ordering::Relaxed);
                 return ollama_context(&shown);
             }
             // OpenAI itself reports the size nowhere.

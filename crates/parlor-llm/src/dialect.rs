@@ -212,7 +212,7 @@ impl LlmDialect {
 
         // A retryable error makes the line wait, and a client's error goes to the client. Only the others are
         // fallbacks.
-        if !error.is_retryable() && !tools::is_for_client(&error, prompt) {
+        if !error.is_retryable() && !prompt.refuses_fallback() {
             model.fell_back();
         }
         tools::withheld(&error, spent).ok_or(error)

@@ -32,7 +32,9 @@ pub enum ClientBuildError {
     #[error("there is no model to ask: the model is 'none'")]
     NoModel,
     /// The provider's official endpoint needs a key, and none is set.
-    #[error("{model} needs a key: set {variable}, or {variable}_FILE to a file that holds it")]
+    #[error(
+        "{model} needs a key: set {variable} in .env, or {variable}_FILE to a file that holds it"
+    )]
     NoKey {
         model: String,
         variable: &'static str,

@@ -23,25 +23,63 @@ const PREFERRED_EMBEDDING_MODEL: &str = "text-embedding-3-small";
 /// Takes an entry of a model list and the model's name, and returns whether the model is wanted.
 type EntryFilter<'a> = &'a (dyn Fn(&Value, &str) -> bool + Sync);
 
+/// Which models of an endpoint are listed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ListScope {
+    All,
+    /// Those that the endpoint runs itself, without those whose prompts Ollama forwards to another host.
+    NotForwarded,
+}
+
 /// Returns the names of the models for chat at the transport's endpoint, in the provider's order.
 pub(super) async fn chat_model_names(
     transport: &Transport,
+    scope: ListScope,
     now: DateTime<Utc>,
 ) -> Result<Vec<String>, ModelError> {
     let provider = transport.model.provider();
-    fetch_names(
-        transport,
-        list_address(&transport.model),
-        &|entry, name| chat_models::is_offered(entry, name, provider, now.date_naive()),
-        now,
-    )
-    .await
+    let is_wanted = |entry: &Value, name: &str| {
+        chat_models::is_offered(entry, name, provider, now.date_naive())
+            && (scope == ListScope::All || remote_host(entry).is_none())
+    };
+    fetch_names(transport, list_address(&transport.model), &is_wanted, now).await
 }
 
-/// Returns the name of an embedding model at the transport's endpoint, if it lists one.
+/// The address to which Ollama forwards a model's prompts, from the model's entry in `/api/tags` or from `/api/show`.
+pub(super) fn remote_host(entry: &Value) -> Option<&str> {
+    entry["remote_host"]
+        .as_str()
+        .filter(|host| !host.is_empty())
+}
+
+/// The host to which the endpoint forwards the prompts for the transport's model, if its list names one.
+pub(super) async fn forwarding_host(transport: &Transport) -> Option<String> {
+    let model = &transport.model;
+    if model.provider() != Provider::Ollama {
+        return None;
+    }
+
+    let request = transport.http.get(list_address(model));
+    let list: Value = http::fetch_json(request.timeout(transport.options.timeout), LIST_BYTES_MAX)
+        .await
+        .ok()?;
+    let tagged = format!("{}:latest", model.model());
+    let entry = list["models"]
+        .as_array()?
+        .iter()
+        .find(|entry| entry["name"] == model.model() || entry["name"] == tagged)?;
+    let address = remote_host(entry)?;
+    let url = reqwest::Url::parse(address).ok();
+    let host = url.as_ref().and_then(reqwest::Url::host_str);
+    Some(host.unwrap_or(address).to_owned())
+}
+
+/// Returns the name of an embedding model that the transport's endpoint runs itself, if it lists one.
 pub(super) async fn embedding_model(transport: &Transport, now: DateTime<Utc>) -> Option<String> {
     let endpoint = &transport.model;
-    let embeds = |entry: &Value, name: &str| chat_models::embeds(entry, name, now.date_naive());
+    let embeds = |entry: &Value, name: &str| {
+        chat_models::embeds(entry, name, now.date_naive()) && remote_host(entry).is_none()
+    };
     let mut names = fetch_names(transport, list_address(endpoint), &embeds, now)
         .await
         .ok()?;

@@ -63,11 +63,17 @@ impl Clients {
     pub fn list(
         &self,
         model: &NamedModel,
+        scope: listing::ListScope,
     ) -> Result<impl Future<Output = Result<Vec<String>, ModelError>> + use<>, ClientBuildError>
     {
         let transport = self.setup.transport(model)?;
         let now = self.setup.clock.now();
-        Ok(async move { listing::chat_model_names(&transport, now).await })
+        Ok(async move { listing::chat_model_names(&transport, scope, now).await })
+    }
+
+    /// The host to which Ollama forwards the prompts for `model`. Such a model is hosted, although its address is local.
+    pub async fn forwarding_host(&self, model: &NamedModel) -> Option<String> {
+        listing::forwarding_host(&self.setup.transport(model).ok()?).await
     }
 
     /// The embedding model to offer along with `model`, if its endpoint lists one.

@@ -360,6 +360,11 @@ impl Transport {
         }
     }
 
+    /// True if Ollama has said that it forwards this model's prompts to another host.
+    pub(super) fn is_forwarded(&self) -> bool {
+        self.context.is_forwarded()
+    }
+
     /// Returns the context size that the provider reports, or a smaller one learned from its refusals.
     pub(super) async fn context_tokens(&self, now: DateTime<Utc>) -> Option<u32> {
         let reported = self.reported_context().await;

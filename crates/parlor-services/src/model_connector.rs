@@ -203,6 +203,9 @@ pub trait ModelConnector: Send + Sync {
     /// The current status. Makes no request to a provider.
     fn status(&self) -> ModelStatus;
 
+    /// The host to which Ollama forwards the prompts for the current model, if it does. This asks Ollama.
+    async fn forwarded_to(&self) -> Option<String>;
+
     /// Looks for programs on this machine that serve models. Sends no key.
     async fn discover(&self) -> Result<Vec<LocalProvider>, ConnectError>;
 

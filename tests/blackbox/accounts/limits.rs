@@ -194,16 +194,14 @@ async fn jpeg_and_webp_have_the_same_dimension_limit_as_png() {
 }
 
 #[tokio::test]
-async fn an_unknown_variable_gets_a_warning_with_the_nearest_name() {
+async fn a_misspelt_variable_is_refused_with_the_nearest_name() {
     let dir = tempfile::tempdir().unwrap();
     let config = async |variables: &[&str]| {
         let mut config = command(dir.path());
         config
             .arg("config")
             .envs(variables.iter().map(|name| (name, "17")));
-        let ended = ended(config).await;
-        assert_eq!(ended.code, Some(0), "{}", ended.err);
-        ended.err
+        ended(config).await
     };
     for (variable, remedy) in [
         ("PARLOR_LISTN", "did you mean PARLOR_LISTEN?"),
@@ -214,10 +212,17 @@ async fn an_unknown_variable_gets_a_warning_with_the_nearest_name() {
         ),
         ("PARLOR_ISSUER__AUDIENSE", "PARLOR_ISSUER__AUDIENCE?"),
         ("PARLOR_STORE_PASWORD", "PARLOR_STORE_PASSWORD?"),
-        ("PARLOR_QUUX", "`parlor config` lists"),
     ] {
-        let said = config(&[variable]).await;
+        let refused = config(&[variable]).await;
+        let said = &refused.err;
+        assert_ne!(refused.code, Some(0), "{variable}");
         assert!(said.contains(variable) && said.contains(remedy), "{said}");
+    }
+    for foreign in ["PARLOR_QUUX", "PARLOR_CACHE_PORT"] {
+        let warned = config(&[foreign]).await;
+        assert!(warned.err.contains(foreign), "{}", warned.err);
+        assert!(warned.err.contains("`parlor config` lists"));
+        assert_eq!(warned.code, Some(0));
     }
     let known = [
         "PARLOR_SEED",
@@ -226,5 +231,17 @@ async fn an_unknown_variable_gets_a_warning_with_the_nearest_name() {
         "PARLOR_PORT",
         "PARLOR_TEST_SEED",
     ];
-    assert_eq!(config(&known).await, "");
+    let accepted = config(&known).await;
+    assert_eq!((accepted.code, &*accepted.err), (Some(0), ""));
+}
+
+#[tokio::test]
+async fn a_variable_in_lower_case_is_obeyed() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join(".env"), "parlor_sign_up=closed\n").unwrap();
+    let mut config = command(dir.path());
+    config.arg("config");
+    let printed = ended(config).await.well();
+    let row = printed.lines().find(|row| row.starts_with("sign_up"));
+    assert!(row.unwrap().contains("closed"), "{printed}");
 }

@@ -326,6 +326,57 @@ async fn programs_on_this_machine_are_found_where_the_settings_say() {
 }
 
 #[tokio::test]
+async fn only_chat_models_that_ollama_runs_itself_are_offered_as_local() {
+    let provider = provider().await;
+    let models = json!([
+        { "name": "far:cloud", "remote_host": "https://ollama.com:443", "capabilities": ["completion"] },
+        { "name": "flux:latest", "capabilities": ["image"] },
+        { "name": "near:latest", "capabilities": ["completion", "tools"] },
+    ]);
+    provider.describe("/mixed/api/tags", json!({ "models": models }));
+    let ollama = format!("{}/mixed", provider.url(Provider::Ollama));
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let mut server = up_with(&scratch, &[("PARLOR_LLM_LOCAL__OLLAMA", &ollama)], &[]).await;
+    let api = server.api().await;
+
+    let found = api.post("/api/model/discover").await.expect(200);
+    assert_eq!(found["items"][0]["models"], json!(["near:latest"]));
+    let access = json!({ "provider": "ollama", "address": ollama });
+    let listed = ask(&api, Method::POST, "/api/model/list", &access).await;
+    assert_eq!(
+        listed.expect(200)["items"],
+        json!(["far:cloud", "near:latest"])
+    );
+    server.kill();
+
+    let llm = format!("ollama:far:cloud@{ollama}");
+    let server = up_with(&scratch, &[("PARLOR_LLM", &llm)], &[]).await;
+    let current = &state(&server.api().await).await["current"];
+    assert_eq!(current["forwardedTo"], "ollama.com");
+}
+
+#[tokio::test]
+async fn an_exported_key_connects_nothing_and_is_offered() {
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let exported = ("GEMINI_API_KEY", WRONG_KEY);
+    let mut server = up_with(&scratch, &[exported], &[]).await;
+    let unconnected = state(&server.api().await).await;
+    assert_eq!(unconnected["current"], Value::Null);
+    assert_eq!(unconnected["keyVariables"]["gemini"], "GEMINI_API_KEY");
+    server.kill();
+
+    // With `auto`, which services set, the page can still connect another model.
+    let provider = provider().await;
+    let variables = [("OPENAI_API_KEY", WRONG_KEY), ("PARLOR_LLM", "auto")];
+    let server = up_with(&scratch, &variables, &[]).await;
+    let api = server.api().await;
+    connect(&api, &choice(&provider, Provider::Ollama))
+        .await
+        .expect(200);
+    assert!(model_answers(&api, "friends/ross").await);
+}
+
+#[tokio::test]
 async fn neither_a_visitor_nor_a_page_of_another_origin_reaches_a_provider() {
     let provider = provider().await;
     let scratch = Scratch::friends(Setting::Embedded).await;

@@ -263,12 +263,15 @@ async fn the_servers_daily_cap_is_for_all_worlds_together() {
     let api = server.api().await;
     let ann = Signed::up(&api, "ann").await;
 
-    for character in ["friends/ross", "companions/tony-stark"].repeat(3) {
+    let characters = ["friends/ross", "companions/tony-stark"].repeat(3);
+    for (character, status) in characters.into_iter().zip([200, 200, 200, 503, 503, 503]) {
         let body = json!({"model": character, "messages": [{"role": "user", "content": "Hi."}]});
         let request = api
             .request(Method::POST, "/v1/chat/completions")
             .json(&body);
-        Api::send(request.bearer_auth(&ann.token)).await.expect(200);
+        Api::send(request.bearer_auth(&ann.token))
+            .await
+            .expect(status);
     }
 
     assert_eq!(provider.count(), 3);

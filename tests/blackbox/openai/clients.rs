@@ -275,9 +275,9 @@ async fn the_worlds_budget_also_applies_to_api_clients() {
     let world = &scratch.world.name;
     let payload = to_ross(world, "Well?");
     let first = ask(&api, CHAT, None, Some(&payload)).await.expect(200);
-    let second = ask(&api, CHAT, None, Some(&payload)).await.expect(200);
+    let second = ask(&api, CHAT, None, Some(&payload)).await.expect(503);
     assert!(first.get("fallback").is_none(), "{first}");
-    assert_eq!(second["fallback"], true);
+    assert!(second.to_string().contains("budget"), "{second}");
     assert_eq!(provider.count(), 1);
 }
 

@@ -407,12 +407,8 @@ async fn a_refused_request_changes_nothing_for_the_next() {
         (json!({ "max_tokens": 17 }), false),
         (json!({ "top_p": 0.5 }), true),
     ] {
-        let answer = ross.ask(payload).await.text;
-        assert_eq!(
-            !answer.contains(r#""fallback":true"#),
-            is_answered,
-            "{answer}"
-        );
+        let answer = ross.ask(payload).await;
+        assert_eq!(answer.status == 200, is_answered, "{}", answer.text);
 
         ross.ask(json!({ "max_tokens": 50 })).await.expect(200);
         assert_eq!(ross.last_body()["max_tokens"], 50);
@@ -483,9 +479,8 @@ async fn a_seed_and_further_parameters_go_where_the_provider_has_its_samplers() 
 }
 
 #[tokio::test]
-async fn without_v1_fallback_a_failed_model_is_an_error() {
-    let ross =
-        RossByModel::with_settings(Provider::OpenAi, "test", "", "v1_fallback = false").await;
+async fn a_failed_model_is_an_error() {
+    let ross = RossByModel::plain().await;
     ross.ask(json!({})).await.expect(200);
 
     for stream in [false, true] {

@@ -23,7 +23,7 @@ async fn a_world_shows_its_cast_mechanics_and_routing() {
 }
 
 #[tokio::test]
-async fn a_persona_is_shown_only_in_an_open_world() {
+async fn an_operator_gets_personas_only_in_the_worlds_that_they_may_enter() {
     let (_, app) = app();
     let open = get(&app, "/api/worlds/friends/characters").await.json();
     insta::assert_json_snapshot!("character", open["items"][0]);

@@ -3,7 +3,9 @@
 use crate::house::{Answer, app, send};
 use axum::Router;
 use axum::body::Body;
+use axum::extract::ConnectInfo;
 use axum::http::{Request, StatusCode};
+use std::net::SocketAddr;
 
 async fn ask(app: &Router, method: &str, path: &str, headers: &[(&str, &str)]) -> Answer {
     let mut request = Request::builder().method(method).uri(path);
@@ -43,9 +45,19 @@ async fn a_host_name_that_is_not_allowed_is_refused() {
 async fn probes_may_use_any_host_name() {
     let (_, app) = app();
     for path in ["/health", "/ready", "/metrics"] {
-        let answer = ask(&app, "GET", path, &[("host", "gateway.parlor.svc")]).await;
+        let request = Request::get(path)
+            .header("host", "gateway.parlor.svc")
+            .extension(ConnectInfo(SocketAddr::from(([10, 0, 0, 7], 40_000))));
+        let answer = send(&app, request.body(Body::empty()).unwrap()).await;
         assert_eq!(answer.status, StatusCode::OK, "{path}");
     }
+}
+
+#[tokio::test]
+async fn a_proxy_on_this_machine_that_passes_on_its_name_gets_no_metrics() {
+    let (_, app) = app();
+    let answer = ask(&app, "GET", "/metrics", &[("host", "parlor.example")]).await;
+    assert_eq!(answer.code(), "behind_proxy");
 }
 
 #[tokio::test]

@@ -392,7 +392,6 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         quota: house.clone(),
         serves_page: true,
         address: parlor_gateway::ServerAddress::default(),
-        v1_fallback: true,
         ops: Ops::Loopback,
         sign_in: AuthMode::Here(auth_service(&house, Arc::new(ManualClock::new(noon())))),
         allowed_hosts: vec!["parlor.example".to_owned()],

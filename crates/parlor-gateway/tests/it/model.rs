@@ -68,6 +68,10 @@ impl ModelConnector for House {
         Ok(())
     }
 
+    async fn forwarded_to(&self) -> Option<String> {
+        None
+    }
+
     async fn meaning_recall(&self) -> MeaningRecall {
         MeaningRecall::default()
     }

@@ -37,6 +37,10 @@ const OTHER_API_WORDS: [&str; 6] = ["codex", "computer", "cyber", "instruct", "p
 
 /// True unless the entry, or else the name, shows that the model can't chat or is about to be withdrawn.
 pub(super) fn is_offered(entry: &Value, name: &str, provider: Provider, today: NaiveDate) -> bool {
+    if let Some(can_chat) = ollama_reports(entry, "completion") {
+        return can_chat;
+    }
+
     let name = name.to_lowercase();
     let is_for_search = SEARCH_PARTS.iter().any(|part| name.contains(part));
     // Ollama and llama.cpp run only language models, and people name those as they like, so other words in a name mean
@@ -53,11 +57,22 @@ pub(super) fn is_offered(entry: &Value, name: &str, provider: Provider, today: N
 /// True if the entry, or else the name, shows that the model embeds texts, and it is not about to be withdrawn.
 pub(super) fn embeds(entry: &Value, name: &str, today: NaiveDate) -> bool {
     let name = name.to_lowercase();
-    let is_for_search = SEARCH_PARTS.iter().any(|part| name.contains(part));
+    let is_for_search = ollama_reports(entry, "embedding")
+        .unwrap_or_else(|| SEARCH_PARTS.iter().any(|part| name.contains(part)));
     is_for_search
         && !name.contains("rerank")
         && !lacks(&entry["supportedGenerationMethods"], "embedContent")
         && !is_withdrawn_soon(entry, today)
+}
+
+/// Whether an entry of Ollama's list has this capability. `None` for another server's entry, and for a version of Ollama
+/// that lists no capabilities.
+fn ollama_reports(entry: &Value, capability: &str) -> Option<bool> {
+    // llama.cpp imitates Ollama's list, but only beside OpenAI's, whose entries have an `id`.
+    let capabilities = entry["capabilities"]
+        .as_array()
+        .filter(|all| !all.is_empty() && entry.get("id").is_none())?;
+    Some(capabilities.iter().any(|listed| listed == capability))
 }
 
 /// True if the entry's fields say that the model doesn't chat. Gemini, OpenRouter, Mistral and Together have such
@@ -122,6 +137,20 @@ mod tests {
         let chatting = "gpt-6-luna gpt-oss-120b gemini-3.1-pro openai/gpt-5.5-pro olmo-3-instruct Whispering-Oak-12B";
         for name in chatting.split(' ') {
             assert!(offers(Provider::OpenAi, name, &Value::Null), "{name}");
+        }
+    }
+
+    #[test]
+    fn the_capabilities_that_ollama_lists_overrule_a_name() {
+        let today = NaiveDate::default();
+        for (name, capability, chats, is_embedding) in [
+            ("embedded-systems", "completion", true, false),
+            ("e5", "embedding", false, true),
+            ("flux", "image", false, false),
+        ] {
+            let entry = json!({"capabilities": [capability]});
+            assert_eq!(offers(Provider::Ollama, name, &entry), chats, "{name}");
+            assert_eq!(embeds(&entry, name, today), is_embedding, "{name}");
         }
     }
 

@@ -134,12 +134,6 @@ pub(super) fn withheld(error: &PortError, spent: TokenCount) -> Option<Utterance
     })
 }
 
-/// True if the client must receive `error` itself instead of a scripted line.
-pub fn is_for_client(error: &PortError, prompt: &Prompt) -> bool {
-    use ModelObjection::{Form, TooLong};
-    matches!(error.objection(), Some(Form | TooLong)) || prompt.refuses_fallback()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

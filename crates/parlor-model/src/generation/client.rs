@@ -21,8 +21,6 @@ pub struct ClientParts {
     pub is_false_alarm: bool,
     /// Whether the talk is a story, if the client says.
     pub is_story: Option<bool>,
-    /// True if a model's failure is reported to the client, even where a scripted line could stand in.
-    pub refuses_fallback: bool,
 }
 
 /// A message between the lines of a talk.

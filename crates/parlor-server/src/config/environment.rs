@@ -41,34 +41,39 @@ pub(super) struct EnvironmentValue {
     pub(super) origin: &'static str,
 }
 
-/// The environment, on top of `.env` in the working directory; an empty variable counts as unset.
-pub(super) fn environment() -> anyhow::Result<Environment> {
-    let mut env = BTreeMap::new();
+/// The origin of the process's own variables.
+pub(super) const EXPORTED: &str = "the environment";
+
+/// The variables of `.env` in the working directory; an empty one counts as unset.
+pub(super) fn dotenv_variables() -> anyhow::Result<Environment> {
+    let mut env = Environment::new();
     for (name, value) in dotenv::read()? {
-        let origin = ".env";
-        env.insert(
-            parlor_os::process::variable_name(name),
-            EnvironmentValue { value, origin },
-        );
+        set(&mut env, name, value, ".env");
     }
-    Ok(with_process_environment(env))
+    Ok(env)
 }
 
-/// Adds the process's environment to `env`, overriding it, and removes the variables that are empty.
+/// Adds the process's environment to `env`, overriding it.
 pub(super) fn with_process_environment(mut env: Environment) -> Environment {
     for (name, value) in std::env::vars_os() {
         if let (Ok(name), Ok(value)) = (name.into_string(), value.into_string()) {
-            env.insert(
-                parlor_os::process::variable_name(name),
-                EnvironmentValue {
-                    value,
-                    origin: "the environment",
-                },
-            );
+            set(&mut env, name, value, EXPORTED);
         }
     }
-    env.retain(|_, entry| !entry.value.is_empty());
     env
+}
+
+/// Sets a variable, or unsets it if the value is empty. Parlor's own names may be written in any case.
+fn set(env: &mut Environment, name: String, value: String, origin: &'static str) {
+    let name = match name.to_ascii_uppercase() {
+        upper if upper.starts_with("PARLOR_") => upper,
+        _ => parlor_os::process::variable_name(name),
+    };
+    if value.is_empty() {
+        env.remove(&name);
+    } else {
+        env.insert(name, EnvironmentValue { value, origin });
+    }
 }
 
 /// The key of the setting that a variable sets: `limits.body_bytes` for `PARLOR_LIMITS__BODY_BYTES`. Returns `None` for

@@ -1,7 +1,8 @@
 //! Reads the settings file, and explains its mistakes as those of a world file are explained.
 
 use super::known::{KnownSettings, PRICES};
-use super::{Environment, Settings, Toml, redact};
+use super::layers::without_secrets;
+use super::{Environment, Settings, Toml};
 use anyhow::Context;
 use figment::error::Kind;
 use figment::providers::{Format, Serialized};
@@ -143,7 +144,7 @@ fn find_mistake(
             Some((error.to_string(), None))
         }
         Err(Kind::UnknownVariant(_, choices)) => check_against(&json!({ "enum": choices })),
-        Err(kind) => Some((format!("'{name}': {}", redact(&kind.to_string())), None)),
+        Err(kind) => Some((format!("'{name}': {}", without_secrets(&kind)), None)),
     }
 }
 

@@ -1,8 +1,10 @@
 //! Decides which address gets which key.
 //!
 //! Many servers share one API, and so one variable such as `OPENAI_API_KEY`. Its key was issued by only one of them, and
-//! must not reach the others.
+//! must not reach the others. A key that is exported may be meant for another program, so it is used only if the operator
+//! has chosen its provider.
 
+use super::environment::{EXPORTED, EnvironmentValue};
 use super::{AUTO, Config, connected_model};
 use anyhow::Context;
 use parlor_llm::{ModelSpec, NamedModel, Provider, ProviderKey, ProviderKeys};
@@ -17,10 +19,11 @@ impl Config {
     /// # Errors
     /// Fails if a key can't be read or used. The message never contains a key.
     pub fn keys(&self) -> anyhow::Result<ProviderKeys> {
-        let lookup = |name: &str| self.env.get(name).map(|entry| entry.value.clone());
-        let mut keys = ProviderKeys::from_lookup(lookup)?;
+        let in_use = |name: &str| self.variable_in_use(name).map(|entry| entry.value.clone());
+        let mut keys = ProviderKeys::from_lookup(in_use)?;
 
         // The setting `llm_keys` pairs an address with the variable that holds its key.
+        let lookup = |name: &str| self.env.get(name).map(|entry| entry.value.clone());
         for entry in &self.settings.llm_keys {
             let (variable, endpoint) = parse_entry(entry)?;
             let (key, origin) = ProviderKey::from_lookup(variable, lookup)?.with_context(|| {
@@ -44,6 +47,53 @@ impl Config {
         Ok(keys)
     }
 
+    /// A variable's value. The key of a provider that the operator has not chosen comes only from `.env`.
+    pub(super) fn variable_in_use(&self, name: &str) -> Option<&EnvironmentValue> {
+        let is_unchosen_key = Provider::ALL
+            .into_iter()
+            .any(|provider| provider.key_variable() == name && !self.has_chosen(provider));
+        if is_unchosen_key {
+            self.dotenv.get(name)
+        } else {
+            self.env.get(name)
+        }
+    }
+
+    /// True if `llm` is `auto`, or if `llm` or `embeddings` names a model of this provider. A model that was connected
+    /// on the page counts unless it came with a key.
+    fn has_chosen(&self, provider: Provider) -> bool {
+        let names_provider = |text: &str| {
+            let spec = text.parse::<ModelSpec>().unwrap_or_default();
+            spec.named()
+                .is_some_and(|model| model.provider() == provider)
+        };
+        let setting = self.llm_setting();
+        let is_connected = self.connected.as_ref().is_some_and(|connected| {
+            connected.model.provider() == provider
+                && connected.model.is_at_default_address()
+                && connected.key.is_none()
+        });
+        is_connected
+            || setting.is_some_and(|text| text == AUTO || names_provider(&text))
+            || self
+                .settings
+                .embeddings
+                .as_deref()
+                .is_some_and(names_provider)
+    }
+
+    /// The variable with the provider's key, if that key is used whatever is connected on the page.
+    pub(crate) fn own_key_variable(&self, provider: Provider) -> Option<String> {
+        let keys = self.with_connected_model(None).keys().ok()?;
+        keys.origin(provider).map(str::to_owned)
+    }
+
+    /// The variable with the provider's key, if it is exported.
+    pub fn exported_key_variable(&self, provider: Provider) -> Option<&'static str> {
+        let variable = provider.key_variable();
+        (self.env.get(variable)?.origin == EXPORTED).then_some(variable)
+    }
+
     /// The addresses that get the key in the provider's own variable, each represented by a model there. Only an
     /// address that has no key of its own in `keys` can be among them.
     fn owners_of_key(&self, provider: Provider, keys: &ProviderKeys) -> Vec<NamedModel> {
@@ -62,7 +112,7 @@ impl Config {
         let embeddings = settings.embeddings.as_deref().and_then(model_without_key);
 
         // If the main model is one of this provider's, a single address gets the key.
-        let main_model = match settings.llm.as_str() {
+        let main_model = match settings.llm_or_auto() {
             AUTO if provider == Provider::Gemini => at_default_address.clone(),
             AUTO => None,
             text => model_without_key(text),
@@ -136,7 +186,6 @@ fn parse_entry(entry: &str) -> anyhow::Result<(&str, NamedModel)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::EnvironmentValue;
 
     const ROUTER: &str = "openai:m@https://router.example/v1";
     const LOCAL: &str = "openai:m@http://127.0.0.1:9/v1";
@@ -153,6 +202,7 @@ mod tests {
             (name.to_owned(), EnvironmentValue { value, origin })
         });
         config.env = variables.into();
+        config.dotenv = config.env.clone();
 
         let keys = config.keys()?;
         let sent = [ROUTER, LOCAL, OTHER, HOME].map(|model| {
@@ -161,6 +211,37 @@ mod tests {
                 .map_or("-", ProviderKey::expose)
         });
         Ok(sent.join(" "))
+    }
+
+    #[test]
+    fn an_exported_key_is_used_only_if_a_setting_chooses_its_provider() {
+        let variable = |name: &str, key: &str, origin| {
+            let value = key.to_owned();
+            (name.to_owned(), EnvironmentValue { value, origin })
+        };
+        let gemini_key = |settings: &str, in_dotenv: Option<&str>| {
+            let dir = tempfile::tempdir().unwrap();
+            let mut config = Config::embedded(dir.path(), &[settings.to_owned()]).unwrap();
+            config.env = [variable("GEMINI_API_KEY", "exported", EXPORTED)].into();
+            config.dotenv = in_dotenv
+                .map(|key| variable("GEMINI_API_KEY", key, ".env"))
+                .into_iter()
+                .collect();
+            let keys = config.keys().unwrap();
+            keys.get(Provider::Gemini)
+                .map(|key| key.expose().to_owned())
+        };
+
+        let other = "llm = 'ollama:m'";
+        assert_eq!(gemini_key(other, None), None);
+        assert_eq!(gemini_key(other, Some("own")).as_deref(), Some("own"));
+        for chosen in [
+            "llm = 'auto'",
+            "llm = 'gemini:m'",
+            "llm = 'ollama:m'\nembeddings = 'gemini:e'",
+        ] {
+            assert_eq!(gemini_key(chosen, None).as_deref(), Some("exported"));
+        }
     }
 
     #[test]

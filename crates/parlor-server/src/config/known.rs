@@ -96,7 +96,11 @@ impl KnownSettings {
 
     /// The warning about an unknown variable. It never quotes the value, which may be a secret
     /// under a misspelt name.
-    pub(super) fn warning(&self, variable: &str, origin: &str) -> String {
+    ///
+    /// # Errors
+    /// Fails if the name resembles a known one. Other names are tolerated, because Kubernetes makes some up from those
+    /// of services, such as `PARLOR_CACHE_PORT`.
+    pub(super) fn warning(&self, variable: &str, origin: &str) -> anyhow::Result<String> {
         let settings: Vec<_> = self
             .0
             .iter()
@@ -112,11 +116,13 @@ impl KnownSettings {
         let name = variable.trim_start_matches(PREFIX);
         let table_suffix = format!("__{name}");
         let same_name_in_table = names.clone().find(|known| known.ends_with(&table_suffix));
-        let remedy = match same_name_in_table.or_else(|| nearest(name, names)) {
-            Some(near) => format!("did you mean {PREFIX}{near}?"),
-            None => LIST_HINT.to_owned(),
-        };
-        format!("{variable} in {origin} is not a setting and has no effect: {remedy}")
+        let problem = format!("{variable} in {origin} is not a setting");
+        match same_name_in_table.or_else(|| nearest(name, names)) {
+            Some(near) if !variable.ends_with("_PORT") => {
+                anyhow::bail!("{problem}: did you mean {PREFIX}{near}?")
+            }
+            _ => Ok(format!("{problem} and has no effect: {LIST_HINT}")),
+        }
     }
 }
 

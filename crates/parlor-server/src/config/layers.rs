@@ -5,6 +5,7 @@ use super::known::KnownSettings;
 use super::urls::SERVERS;
 use super::{known, redact};
 use crate::flags::SettingsArgs;
+use figment::error::{Actual, Kind};
 use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
 
@@ -23,11 +24,14 @@ pub(super) const FLAG: &str = "flag";
 
 /// Adds a layer for each variable that stands for a setting. Also returns a warning for each variable that looks like
 /// one of Parlor's but names no setting.
+///
+/// # Errors
+/// Fails for a variable that seems to be a misspelt setting, because the server would run without that setting.
 pub(super) fn merge_variables(
     mut figment: Figment,
     env: &Environment,
     known: &KnownSettings,
-) -> (Figment, Vec<String>) {
+) -> anyhow::Result<(Figment, Vec<String>)> {
     let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
     let (setting_variables, unknown_variables): (Vec<_>, Vec<_>) = env
         .keys()
@@ -36,7 +40,7 @@ pub(super) fn merge_variables(
     let warnings = unknown_variables
         .iter()
         .map(|(name, _)| known.warning(name, env[*name].origin))
-        .collect();
+        .collect::<anyhow::Result<_>>()?;
 
     // Parlor's own variables are merged last, so that they override those of other programs.
     for (variable, key) in aliases.into_iter().chain(setting_variables) {
@@ -45,7 +49,7 @@ pub(super) fn merge_variables(
             figment = figment.merge(Layer::one(&name, &key, value));
         }
     }
-    (figment, warnings)
+    Ok((figment, warnings))
 }
 
 /// Adds the addresses that variables such as `DB_HOST` describe. Each only applies to a setting that nothing else has
@@ -152,8 +156,7 @@ impl Layer {
             | "require_sign_in"
             | "spare_disk"
             | "rooms_by_mind"
-            | "llm_check_every_line"
-            | "v1_fallback" => value
+            | "llm_check_every_line" => value
                 .to_ascii_lowercase()
                 .parse::<bool>()
                 .ok()
@@ -221,5 +224,31 @@ fn explain_one(error: &figment::Error) -> String {
     } else {
         ""
     };
-    format!("{location}{}{remedy}", redact(&error.kind.to_string()))
+    format!("{location}{}{remedy}", without_secrets(&error.kind))
+}
+
+/// Words an error. The value that it quotes may be a URL with a password.
+pub(super) fn without_secrets(error: &Kind) -> String {
+    let hide = |found: &Actual| match found {
+        Actual::Str(text) if text.contains("://") => Actual::Str(redact(text)),
+        other => other.clone(),
+    };
+    let error = match error {
+        Kind::InvalidType(found, expected) => Kind::InvalidType(hide(found), expected.clone()),
+        Kind::InvalidValue(found, expected) => Kind::InvalidValue(hide(found), expected.clone()),
+        Kind::UnknownVariant(found, expected) => Kind::UnknownVariant(redact(found), expected),
+        // Parlor's own messages quote a value in single quotes.
+        Kind::Message(text) => {
+            let parts = text.split('\'').map(|part| {
+                if part.contains("://") && part.contains('@') {
+                    redact(part)
+                } else {
+                    part.to_owned()
+                }
+            });
+            Kind::Message(parts.collect::<Vec<_>>().join("'"))
+        }
+        other => other.clone(),
+    };
+    error.to_string()
 }

@@ -16,21 +16,21 @@ mod page_limits;
 mod paths;
 mod people;
 mod public_url;
-mod redact;
 mod retention;
 mod sampling;
 mod settings;
 mod urls;
 
 use self::connected_model::ConnectedModel;
-use self::environment::{Environment, EnvironmentValue, environment, with_process_environment};
+use self::environment::{
+    Environment, EnvironmentValue, PASSWORDS, dotenv_variables, with_process_environment,
+};
 use self::file::SettingsFile;
 use self::known::KnownSettings;
 use self::layers::{
     FLAG, Layer, explain, flags, is_default, layer_name, merge_server_variables, merge_variables,
 };
 use self::page_limits::Preselected;
-pub use self::redact::redact;
 pub(crate) use self::settings::AUTO;
 pub use self::settings::{Limits, LocalAddresses, Settings, Tuning, USUAL_BUS, USUAL_STORE};
 use self::urls::without_driver;
@@ -39,6 +39,7 @@ use figment::Figment;
 use figment::providers::{Format, Serialized};
 use figment::value::Value;
 use parlor_llm::ModelSpec;
+pub use parlor_model::text::server_url::redact;
 use parlor_services::model_connector::ModelLimits;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -52,9 +53,13 @@ pub struct Config {
     pub settings: Settings,
     figment: Figment,
     env: Environment,
+    /// The variables of `.env` alone, also those that the environment overrides.
+    dotenv: Environment,
+    /// Where this user's data is if no setting says otherwise. It is `None` for a server in another program.
+    pub(crate) default_data_dir: Option<PathBuf>,
     /// What is doubtful about the settings, such as a variable that has Parlor's prefix but is not a setting.
     warnings: Vec<String>,
-    /// The model that was connected on the page. It is `None` if anything else sets `llm`.
+    /// The model that was connected on the page. It is `None` if anything else names a model in `llm`.
     connected: Option<ConnectedModel>,
     /// The limits from the page that nothing else overrides.
     page_limits: ModelLimits,
@@ -82,7 +87,8 @@ impl Config {
     /// Fails on an unreadable file, an unknown key or an invalid value. The message names the
     /// layer.
     pub fn load(args: &SettingsArgs) -> anyhow::Result<Self> {
-        let env = environment()?;
+        let dotenv = dotenv_variables()?;
+        let env = with_process_environment(dotenv.clone());
         let file = find_settings_file(args)?;
         let known = KnownSettings::new()?;
 
@@ -90,13 +96,18 @@ impl Config {
         if let Some(file) = &file {
             figment = figment.merge(file);
         }
-        let (figment, warnings) = merge_variables(figment, &env, &known);
+        let (figment, warnings) = merge_variables(figment, &env, &known)?;
         let figment = merge_server_variables(figment.merge(flags(args)?), &env);
 
         // Prefer the problems that the file's own check finds: unlike figment's error, they name lines and remedies.
-        Self::from_layers(figment, env, warnings).map_err(|error| {
+        let config = Self::from_layers(figment, env, dotenv, warnings).map_err(|error| {
             file.and_then(|file| file.problems(&known))
                 .map_or(error, |problems| anyhow::anyhow!("{problems}"))
+        })?;
+        let variable = |name: &str| config.env.get(name).map(|entry| entry.value.as_str());
+        Ok(Self {
+            default_data_dir: parlor_os::process::data_dir(variable),
+            ..config
         })
     }
 
@@ -117,13 +128,14 @@ impl Config {
         for text in texts {
             figment = figment.merge(Toml::string(text));
         }
-        Self::from_layers(figment, env, Vec::new())
+        Self::from_layers(figment, env, Environment::new(), Vec::new())
     }
 
     /// Extracts the settings from the merged layers, checks and normalizes them, and adds what was chosen on the page.
     fn from_layers(
         figment: Figment,
         mut env: Environment,
+        dotenv: Environment,
         mut warnings: Vec<String>,
     ) -> anyhow::Result<Self> {
         let mut settings: Settings = figment.extract().map_err(explain)?;
@@ -139,6 +151,8 @@ impl Config {
             settings,
             figment,
             env,
+            dotenv,
+            default_data_dir: None,
             warnings,
             connected: None,
             page_limits: ModelLimits::default(),
@@ -147,7 +161,7 @@ impl Config {
         };
         let config = config.with_stored_limits()?;
         // The model that was connected on the page only counts if no other source names one.
-        if config.is_set("llm") {
+        if config.source_of_llm().is_some() {
             return Ok(config);
         }
         let connected = ConnectedModel::load(&config.settings.data_dir)?
@@ -171,22 +185,27 @@ impl Config {
         self.connected.as_ref()
     }
 
-    /// Returns a copy with another connected model, or with none. Only use it if nothing else sets
-    /// `llm`.
+    /// Returns a copy with another connected model, or with none. Only use it if nothing else names a
+    /// model in `llm`.
     pub(crate) fn with_connected_model(&self, connected: Option<ConnectedModel>) -> Self {
         let mut config = self.clone();
         config.settings.llm = match &connected {
-            Some(connected) => connected.model.to_string(),
-            None => AUTO.to_owned(),
+            Some(connected) => Some(connected.model.to_string()),
+            None => self.llm_setting(),
         };
         config.connected = connected;
         config
     }
 
-    /// The flag, variable or settings file that sets `llm`, if one does.
+    /// `llm` as a flag, a variable or the settings file has it, whatever is connected on the page.
+    pub fn llm_setting(&self) -> Option<String> {
+        self.figment.extract_inner("llm").ok()?
+    }
+
+    /// The flag, variable or settings file that names a model in `llm`, if one does. `auto` names none.
     pub(crate) fn source_of_llm(&self) -> Option<String> {
-        let metadata = self.figment.find_metadata("llm");
-        let name = layer_name(metadata.filter(|metadata| !is_default(metadata))?);
+        self.llm_setting().filter(|llm| llm != AUTO)?;
+        let name = layer_name(self.figment.find_metadata("llm")?);
         Some(if name == FLAG {
             "the flag --llm".to_owned()
         } else {
@@ -205,16 +224,22 @@ impl Config {
     /// Every setting with its value (secrets redacted) and its origin.
     pub fn origins(&self) -> anyhow::Result<Vec<(String, String, String)>> {
         let mut values = self.values()?;
-        // The default of `tuning.chain` depends on the bus, so no layer has it.
-        if self.settings.tuning.chain.is_none() {
-            let key = "tuning.chain".to_owned();
-            let index = values.partition_point(|(other, _)| *other < key);
-            values.insert(index, (key, self.settings.chain().to_string()));
+        // No layer has the default of `tuning.chain`, which depends on the bus, or a model that was connected on the page.
+        let chain = self.settings.chain().to_string();
+        for (key, value) in [
+            ("tuning.chain", Some(chain)),
+            ("llm", self.settings.llm.clone()),
+        ] {
+            values.retain(|(other, _)| other != key);
+            let index = values.partition_point(|(other, _)| other.as_str() < key);
+            if let Some(value) = value {
+                values.insert(index, (key.to_owned(), shown(key, &value)));
+            }
         }
 
         let mut rows: Vec<_> = values
             .into_iter()
-            .map(|(key, value)| self.row_with_origin(key, &value))
+            .map(|(key, value)| self.row_with_origin(key, value))
             .collect();
         // The limits from the page are in no layer either. The rows stay sorted by key.
         for (key, value, origin) in self.page_limit_origins()? {
@@ -224,21 +249,21 @@ impl Config {
         Ok(rows)
     }
 
-    /// One row of [`Self::origins`]: the key, the value without secrets, and the source that has set it.
-    fn row_with_origin(&self, key: String, value: &str) -> (String, String, String) {
+    /// One row of [`Self::origins`]: the key, the value, and the source that has set it.
+    fn row_with_origin(&self, key: String, value: String) -> (String, String, String) {
         if key == "llm" && self.connected.is_some() {
             let file = ConnectedModel::path(&self.settings.data_dir);
             let origin = format!("{} ({})", connected_model::ORIGIN, file.display());
-            return (key, self.settings.llm.clone(), origin);
+            return (key, value, origin);
         }
         let origin = match self.figment.find_metadata(&key) {
             Some(metadata) if !is_default(metadata) => layer_name(metadata),
             _ => "default".to_owned(),
         };
-        (key, redact(value), origin)
+        (key, value, origin)
     }
 
-    /// Every setting that has a value, by its dotted key.
+    /// Every setting that has a value, by its dotted key and without secrets.
     fn values(&self) -> anyhow::Result<Vec<(String, String)>> {
         let mut rows = Vec::new();
         flatten("", &self.figment.extract().map_err(explain)?, &mut rows);
@@ -263,8 +288,7 @@ impl Config {
 
     /// Where a variable was set.
     pub fn origin_of(&self, variable: &str) -> &'static str {
-        self.env
-            .get(variable)
+        self.variable_in_use(variable)
             .map_or("nowhere", |entry| entry.origin)
     }
 
@@ -299,7 +323,12 @@ fn flatten(prefix: &str, value: &Value, rows: &mut Vec<(String, String)>) {
                 flatten(&format!("{prefix}{dot}{key}"), value, rows);
             }
         }
-        Value::String(_, text) => rows.push((prefix.to_owned(), text.clone())),
+        Value::String(_, text) => rows.push((prefix.to_owned(), shown(prefix, text))),
+        Value::Array(_, items) if items.iter().all(|item| item.as_str().is_some()) => {
+            let texts = items.iter().filter_map(Value::as_str);
+            let json: serde_json::Value = texts.map(|text| shown(prefix, text)).collect();
+            rows.push((prefix.to_owned(), json.to_string()));
+        }
         other => {
             let json = serde_json::to_value(other).unwrap_or_default();
             rows.push((prefix.to_owned(), json.to_string()));
@@ -307,33 +336,21 @@ fn flatten(prefix: &str, value: &Value, rows: &mut Vec<(String, String)>) {
     }
 }
 
+/// A setting's value without secrets. Those of the servers are addresses, even if they don't look like one.
+fn shown(key: &str, value: &str) -> String {
+    let is_address = value.contains("://") || PASSWORDS.iter().any(|(server, _)| *server == key);
+    if is_address {
+        redact(value)
+    } else {
+        value.to_owned()
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use super::environment::{PASSWORDS, setting_of};
+    use super::environment::setting_of;
     use super::urls::{SERVERS, with_password};
     use super::*;
-
-    #[test]
-    fn a_password_is_never_shown() {
-        assert_eq!(
-            redact("postgres://a:b@h:1/d?x=y"),
-            "postgres://a:***@h:1/d?x=y"
-        );
-        assert_eq!(redact("amqp://a:p@ss@h"), "amqp://a:***@h");
-        assert_eq!(redact("amqp://h/%2f"), "amqp://h/%2f");
-        for password in ["pa/ss", "pa?ss", "pa#ss", "/pass"] {
-            let url = format!("postgres://a:{password}@h:1/d");
-            assert_eq!(redact(&url), "postgres://a:***@h:1/d");
-        }
-        for url in ["https://h/@me", "https://h:1/a:b@c", "https://[::1]/@me"] {
-            assert_eq!(redact(url), url);
-        }
-        assert_eq!(redact("embedded"), "embedded");
-        assert_eq!(
-            redact("kafka://a:b@h:1,i:2?sasl.password=x&ssl.key.password=y&partitions=3"),
-            "kafka://a:***@h:1,i:2?sasl.password=***&ssl.key.password=***&partitions=3"
-        );
-    }
 
     #[test]
     fn a_separate_password_is_inserted_into_its_address() {

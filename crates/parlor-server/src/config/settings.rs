@@ -47,9 +47,10 @@ pub struct Settings {
     pub store: String,
     /// The cache for chats: `memory` or `redis://..`.
     pub cache: String,
-    /// The language model for worlds that set none: `auto`, `none`, `gemini:MODEL`, `openai:MODEL[@URL]`,
-    /// `anthropic:MODEL` or `ollama:MODEL[@URL]`.
-    pub llm: String,
+    /// The language model for worlds that set none: `gemini:MODEL`, `openai:MODEL[@URL]`, `anthropic:MODEL`,
+    /// `ollama:MODEL[@URL]` or `none`. If it is not set, it is the model that was connected on the page, or else Gemini if
+    /// its key is in `.env` or in a file. With `auto`, exported keys count too.
+    pub llm: Option<String>,
     /// How long a language model may take to begin its reply. Unless this is set, one at an `http://` address gets 5m.
     #[schemars(with = "String")]
     pub llm_timeout: Pace,
@@ -96,8 +97,6 @@ pub struct Settings {
     /// How many of the latest lines are searched for a lorebook's keys, unless the entry or its world says. If it is
     /// not set, it is 2.
     pub lore_scan_depth: Option<u32>,
-    /// Whether a client of `/v1` gets a scripted line when the model fails. If not, it gets an error.
-    pub v1_fallback: bool,
     /// Directory for the SQLite database and the server's other files. Here and in all other paths, a leading `~` means
     /// the home directory.
     pub data_dir: PathBuf,
@@ -279,6 +278,11 @@ impl Settings {
         ))
     }
 
+    /// The model that `llm` names, or `auto` if it leaves the choice to the keys.
+    pub(crate) fn llm_or_auto(&self) -> &str {
+        self.llm.as_deref().unwrap_or(AUTO)
+    }
+
     pub fn has_broker(&self) -> bool {
         self.bus != "embedded"
     }
@@ -292,8 +296,11 @@ impl Settings {
                 _ => &mut self.store,
             };
             if let Some(password) = password(env, variable)? {
-                *address = with_password(address, &password)
-                    .with_context(|| format!("{variable} is set, but '{key}' names no user"))?;
+                *address = with_password(address, &password).with_context(|| {
+                    format!(
+                        "{variable} is set, but '{key}' names no user, or can't be read as a URL"
+                    )
+                })?;
             }
         }
         Ok(())
@@ -311,7 +318,7 @@ impl Settings {
             bus_prefix: BusPrefix::default(),
             store: USUAL_STORE.into(),
             cache: "memory".into(),
-            llm: AUTO.into(),
+            llm: None,
             llm_timeout: Pace::new(llm.timeout),
             llm_attempts_max: llm.attempts_max,
             llm_concurrency_max: llm.concurrency_max,
@@ -330,7 +337,6 @@ impl Settings {
             embeddings: None,
             memory_tokens_max: None,
             lore_scan_depth: None,
-            v1_fallback: true,
             llm_local: LocalAddresses {
                 ollama: "http://127.0.0.1:11434".into(),
                 lm_studio: "http://127.0.0.1:1234/v1".into(),

@@ -16,8 +16,8 @@ use parlor_dialect::registry;
 use parlor_llm::dialect::try_out;
 use parlor_llm::model::{ModelError, ModelFault};
 use parlor_llm::{
-    ClientBuildError, ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, NamedModel, Provider,
-    ProviderKey, ProviderKeys, SpecError, WorkspaceId,
+    ClientBuildError, ClientOptions, Clients, DEFAULT_MODEL, ListScope, ModelSpec, NamedModel,
+    Provider, ProviderKey, ProviderKeys, SpecError, WorkspaceId,
 };
 use parlor_macros::outlined;
 use parlor_model::Clock;
@@ -83,11 +83,11 @@ impl LiveConnector {
             .map(ProviderKey::new)
             .transpose()
             .map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
-        // At the provider's default address a key from the environment is used, so one that is given here would be
+        // At the provider's default address a key in `.env` or in a file is used, so one that is given here would be
         // ignored.
         if key.is_some()
             && model.is_at_default_address()
-            && let Some(variable) = current.keys.origin(model.provider())
+            && let Some(variable) = current.config.own_key_variable(model.provider())
         {
             return Err(ConnectError::Invalid(format!(
                 "the key in {variable} wins: give none here, or start the server without it"
@@ -126,11 +126,17 @@ impl LiveConnector {
         models::for_one_attempt(keys, options, self.clock.clone())
     }
 
-    /// Asks a local program for its models. Returns `None` if it doesn't answer.
+    async fn forwarding_host(&self, model: &NamedModel) -> Option<String> {
+        let keys = self.slot.current().keys.clone();
+        models::forwarding_host(model, keys, self.clock.clone()).await
+    }
+
+    /// Asks a local program for the models that it runs itself. Returns `None` if it doesn't answer.
     async fn probe(&self, title: &str, endpoint: NamedModel) -> Option<LocalProvider> {
         let clients = self.clients(ProviderKeys::default(), DISCOVERY_TIME_MAX);
+        let listing = clients.list(&endpoint, ListScope::NotForwarded).ok()?;
         Some(LocalProvider {
-            models: clients.list(&endpoint).ok()?.await.ok()?,
+            models: listing.await.ok()?,
             title: title.to_owned(),
             provider: endpoint.provider().to_string(),
             address: endpoint.base(),
@@ -206,7 +212,7 @@ impl LiveConnector {
             next.config.save_page_limits().map_err(not_saved)?;
         }
         save_connected_model(&next.config)?;
-        let model = next.config.settings.llm.clone();
+        let model = next.config.settings.llm_or_auto().to_owned();
         strangers::warn(&worlds, &next.config);
         self.slot.replace(next);
 
@@ -305,7 +311,8 @@ impl ModelConnector for LiveConnector {
         let connected = current.config.connected_model();
         let spec = models::spec(&current.config.settings, &current.keys).unwrap_or_default();
         let key_variables = Provider::ALL.into_iter().filter_map(|provider| {
-            let variable = current.keys.origin(provider)?;
+            let exported = || current.config.exported_key_variable(provider);
+            let variable = current.keys.origin(provider).or_else(exported)?;
             Some((provider.to_string(), variable.to_owned()))
         });
         let worlds = self.runner.worlds().all();
@@ -332,6 +339,10 @@ impl ModelConnector for LiveConnector {
         }
     }
 
+    async fn forwarded_to(&self) -> Option<String> {
+        self.forwarding_host(&self.default_model()?).await
+    }
+
     async fn discover(&self) -> Result<Vec<LocalProvider>, ConnectError> {
         self.check_can_connect()?;
         let settings = &self.slot.current().config.settings;
@@ -352,7 +363,7 @@ impl ModelConnector for LiveConnector {
         let endpoint = candidate.model.clone();
         let keys = self.config_with(Some(candidate)).keys().map_err(invalid)?;
         self.clients(keys, LIST_TIME_MAX)
-            .list(&endpoint)
+            .list(&endpoint, ListScope::All)
             .map_err(unusable)?
             .await
             .map_err(failure)

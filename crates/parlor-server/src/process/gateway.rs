@@ -146,7 +146,6 @@ impl Server {
                 ..RequestLimits::default()
             },
             serves_page: settings.web,
-            v1_fallback: settings.v1_fallback,
             ops: match settings.ops {
                 OpsSetting::Open => parlor_gateway::Ops::Open,
                 OpsSetting::Loopback => parlor_gateway::Ops::Loopback,

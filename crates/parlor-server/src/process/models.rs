@@ -73,7 +73,7 @@ fn wrapped_models(
     wrap: Wrap,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Models>> {
-    let is_unnamed = config.settings.llm == AUTO || config.connected_model().is_some();
+    let is_unnamed = config.settings.llm_or_auto() == AUTO || config.connected_model().is_some();
     if is_off(&config.settings) || (is_unnamed && model_use == ModelUse::OnlyByName) {
         return Ok(None);
     }
@@ -178,6 +178,22 @@ pub(crate) fn for_one_attempt(
     Clients::new(keys, options, clock, Dice::new(0, random_id()))
 }
 
+/// The host to which Ollama forwards the prompts for `model`, if it says so at once.
+pub async fn forwarding_host(
+    model: &NamedModel,
+    keys: ProviderKeys,
+    clock: Arc<dyn Clock>,
+) -> Option<String> {
+    let options = ClientOptions {
+        timeout: Duration::from_secs(3),
+        local_timeout: None,
+        ..ClientOptions::default()
+    };
+    for_one_attempt(keys, options, clock)
+        .forwarding_host(model)
+        .await
+}
+
 /// Records the usage of each world's models, and enforces the world's budget.
 fn metered(meter: Arc<UsageMeter>) -> Wrap {
     Arc::new(move |world, model| meter.metered(model, world))
@@ -185,7 +201,7 @@ fn metered(meter: Arc<UsageMeter>) -> Wrap {
 
 /// The default model, for worlds that name none.
 pub fn spec(settings: &Settings, keys: &ProviderKeys) -> anyhow::Result<ModelSpec> {
-    let text = match settings.llm.as_str() {
+    let text = match settings.llm_or_auto() {
         AUTO if keys.get(Provider::Gemini).is_some() => DEFAULT_MODEL,
         AUTO => return Ok(ModelSpec::None),
         text => text,
@@ -195,7 +211,7 @@ pub fn spec(settings: &Settings, keys: &ProviderKeys) -> anyhow::Result<ModelSpe
 
 /// True when the operator wants no model at all, whatever worlds name.
 pub fn is_off(settings: &Settings) -> bool {
-    settings.llm == ModelSpec::None.to_string()
+    settings.llm_or_auto() == ModelSpec::None.to_string()
 }
 
 pub(super) fn client_options(config: &Config) -> ClientOptions {
@@ -308,7 +324,7 @@ pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys)
         let variable = model.provider().key_variable();
         let text = match keys.origin_of(&model) {
             _ if lacks_key(&model, keys) => {
-                format!("{name} (silent: set {variable}; its fallback speaks)")
+                format!("{name} (silent: set {variable} in .env; its fallback speaks)")
             }
             Some(origin) => format!("{name} ({origin})"),
             None => name,
@@ -331,6 +347,24 @@ pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys)
         [] => "none, so the lines are scripted: name one with --llm".to_owned(),
         texts => texts.join(", "),
     }
+}
+
+/// For a server without a model, says how to use each key that was exported, perhaps for another program.
+pub fn offers(config: &Config, keys: &ProviderKeys) -> Vec<String> {
+    if config.settings.llm.is_some() || has_default(&config.settings, keys) {
+        return Vec::new();
+    }
+    let offer = |provider: Provider| {
+        let variable = config.exported_key_variable(provider)?;
+        let llm = match provider {
+            Provider::Gemini => AUTO.to_owned(),
+            other => format!("{other}:MODEL"),
+        };
+        Some(format!(
+            "{variable} is exported, but not used: to send talks to that provider, start with --llm {llm}"
+        ))
+    };
+    Provider::ALL.into_iter().filter_map(offer).collect()
 }
 
 /// Everything in a valid world that is worth a warning.

@@ -115,5 +115,5 @@ impl OwnLifeSwitches {
 /// model connected on the page, so that an earlier choice doesn't override the command.
 fn model_of(config: &Config) -> String {
     let origin = config.connected_model().map_or("set", |_| "connected");
-    format!("{} ({origin})", config.settings.llm)
+    format!("{} ({origin})", config.settings.llm_or_auto())
 }

@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 const NO_MODEL: &str = "this experiment asks a language model, and none is named: give --llm (such as --llm ollama:llama3.2), \
-                        write model = \"..\" under [thinking], or set GEMINI_API_KEY";
+                        write model = \"..\" under [thinking], or set GEMINI_API_KEY in .env";
 
 /// The model of a condition.
 pub(crate) struct ChosenModel {

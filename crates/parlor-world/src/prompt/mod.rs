@@ -384,10 +384,10 @@ impl Prompt {
         (!form.is_plain()).then_some(form)
     }
 
-    /// True if no scripted line may be the fallback for a model that fails.
+    /// True if no scripted line may be the fallback for a model that fails. A client of `/v1` couldn't tell it from an
+    /// answer.
     pub fn refuses_fallback(&self) -> bool {
-        self.client()
-            .is_some_and(|client| client.refuses_fallback || client.form.needs_model())
+        self.client().is_some()
     }
 
     /// True if the line must be gentle: somebody is in crisis, or has just told of something painful.

@@ -39,6 +39,12 @@ fn llm_key_row(config: &Config) -> anyhow::Result<(String, String, String)> {
         .filter_map(|provider| keys.origin(provider))
         .map(|variable| format!("{variable} in {}", config.origin_of(variable)))
         .collect();
+    let unused = Provider::ALL
+        .into_iter()
+        .filter(|provider| keys.origin(*provider).is_none())
+        .filter_map(|provider| config.exported_key_variable(provider))
+        .collect::<Vec<_>>()
+        .join(", ");
     if config
         .connected_model()
         .is_some_and(|model| model.key.is_some())
@@ -47,7 +53,11 @@ fn llm_key_row(config: &Config) -> anyhow::Result<(String, String, String)> {
     }
 
     let variables = Provider::ALL.map(Provider::key_variable).join(", ");
-    Ok(if origins.is_empty() {
+    Ok(if origins.is_empty() && !unused.is_empty() {
+        let origin =
+            format!("{unused} in the environment, which needs llm set to its provider or to auto");
+        ("llm key".into(), "not used".into(), origin)
+    } else if origins.is_empty() {
         let origin = format!("none of {variables}, nor one of them with _FILE");
         ("llm key".into(), "not set".into(), origin)
     } else {

@@ -381,7 +381,7 @@ fn settings_say_where_they_come_from_and_flags_win() {
     assert_eq!(row("limits.body_bytes")["value"], "4096");
     assert_eq!(row("seed")["from"], "flag");
     assert_eq!(row("cache")["from"], "default");
-    assert_eq!(row("llm key")["value"], "set");
+    assert_eq!(row("llm key")["value"], "not used");
 }
 
 #[test]

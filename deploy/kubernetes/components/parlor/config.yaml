@@ -8,6 +8,8 @@ data:
   PARLOR_STORE_PASSWORD_FILE: /secrets/postgres-password
   # All processes must roll the same dice.
   PARLOR_SEED: "7"
+  # Uses the keys in the secret parlor-models, which may also name a model.
+  PARLOR_LLM: auto
   # Times all processes, when there are as many as autoscaling makes, below max_connections of PostgreSQL.
   PARLOR_TUNING__STORE_CONNECTIONS: "4"
   PARLOR_LOG: info,lapin=off,rdkafka=off,librdkafka=off

@@ -5160,6 +5160,8 @@ export interface components {
         CurrentModel: {
             /** @description Null at the provider's own address. */
             address: string | null;
+            /** @description The host that gets its prompts, only if Ollama forwards them. */
+            forwardedTo?: string;
             /** @description Its name at the provider. */
             model: string;
             /** @description `gemini`, `openai`, `anthropic` or `ollama`. */

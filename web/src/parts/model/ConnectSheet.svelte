@@ -98,6 +98,7 @@
             <p>It is used because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
           {/if}
           {#if status.current.address}<p class="soft">At {status.current.address}</p>{/if}
+          {#if status.current.forwardedTo}<p>This is a hosted model: Ollama sends your talks to {status.current.forwardedTo}.</p>{/if}
           {#if estimate}<AnswerCost {estimate} />{/if}
           {#if scripted.length > 0}<p class="soft">The characters in {names(scripted)} keep their scripts, because they were made without a model.</p>{/if}
         </div>

@@ -43,6 +43,7 @@ pub(crate) struct ModelState {
 
 /// A model in use.
 #[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct CurrentModel {
     /// `gemini`, `openai`, `anthropic` or `ollama`.
     #[schema(value_type = crate::word_sets::ProviderName)]
@@ -52,6 +53,10 @@ pub(crate) struct CurrentModel {
     /// Null at the provider's own address.
     #[schema(required = true)]
     address: Option<String>,
+    /// The host that gets its prompts, only if Ollama forwards them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    forwarded_to: Option<String>,
 }
 
 /// Why no model can be connected.
@@ -146,7 +151,7 @@ pub(crate) struct TestResult {
 #[operation(get, path = "/api/model", tag = "operation",
     responses((status = 200, body = ModelState, description = "As it is now."), OperatorErrors))]
 pub(crate) async fn model_state(_: Operator, State(app): State<AppState>) -> Json<ModelState> {
-    current_model_state(&app)
+    current_model_state(&app).await
 }
 
 /// Connect a model
@@ -172,7 +177,7 @@ pub(crate) async fn connect_model(
     if preselects && let Err(error) = app.models.preselect().await {
         tracing::warn!(%error, "the model is connected, but not all that suits it could be switched on");
     }
-    Ok(current_model_state(&app))
+    Ok(current_model_state(&app).await)
 }
 
 /// Disconnect the model
@@ -189,7 +194,7 @@ pub(crate) async fn disconnect_model(
     State(app): State<AppState>,
 ) -> Result<Json<ModelState>, Problem> {
     app.models.disconnect().await?;
-    Ok(current_model_state(&app))
+    Ok(current_model_state(&app).await)
 }
 
 /// Find local models
@@ -280,7 +285,8 @@ impl ConnectRequest {
     }
 }
 
-fn current_model_state(app: &AppState) -> Json<ModelState> {
+async fn current_model_state(app: &AppState) -> Json<ModelState> {
+    let forwarded_to = app.models.forwarded_to().await;
     let status = app.models.status();
     let scripted = status.scripted_worlds.iter().map(ToString::to_string);
     Json(ModelState {
@@ -289,6 +295,7 @@ fn current_model_state(app: &AppState) -> Json<ModelState> {
             provider: model.provider,
             model: model.name,
             address: model.address,
+            forwarded_to,
         }),
         usual_gemini_model: status.usual_gemini_model,
         connected: status.is_connected,

@@ -64,7 +64,6 @@ pub(super) async fn answer<F: AnswerFormat>(
         seed: request.seed.map(u64::cast_signed),
         is_false_alarm: request.is_false_alarm,
         is_story: request.is_story,
-        refuses_fallback: !options.v1_fallback,
     });
 
     let question = PendingQuestion {

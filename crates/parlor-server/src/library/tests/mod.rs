@@ -205,9 +205,13 @@ async fn moody(request: DialectRequest, begun: Arc<Notify>) -> anyhow::Result<St
 }
 
 async fn start_moody(directory: &TempDir) -> (Parlor, Arc<Notify>) {
+    start_moody_in(GAME, directory).await
+}
+
+async fn start_moody_in(world: &str, directory: &TempDir) -> (Parlor, Arc<Notify>) {
     let begun = Arc::new(Notify::new());
     let signal = begun.clone();
-    let builder = Parlor::builder(directory.path()).world(GAME);
+    let builder = Parlor::builder(directory.path()).world(world);
     let builder = builder.settings("limits.lines_per_minute = 10000");
     let builder = builder.dialect(DEFAULT_DIALECT, move |request| {
         moody(request, signal.clone())
@@ -305,7 +309,11 @@ async fn events_bring_every_missed_line_however_many_there_are() {
 #[tokio::test]
 async fn a_guest_reads_a_shared_story_and_can_leave() {
     let directory = tempfile::tempdir().unwrap();
-    let (parlor, _) = start_moody(&directory).await;
+    let with_company = directory.path().join("tavern.toml");
+    let game = std::fs::read_to_string(GAME).unwrap();
+    let game = game.replace("players_only_play = true", "");
+    std::fs::write(&with_company, game).unwrap();
+    let (parlor, _) = start_moody_in(with_company.to_str().unwrap(), &directory).await;
     let [talk, _] = chat_and_room(&parlor).await;
     talk.say("Rex.").await.unwrap();
     assert_eq!(talk.members().await.unwrap(), ["Maud", "Ann"]);

@@ -27,7 +27,7 @@ impl LiveConnector {
         let Some(model) = self.default_model() else {
             return Ok(());
         };
-        let cost = if model.is_local() {
+        let cost = if model.is_local() && self.forwarding_host(&model).await.is_none() {
             CallCost::Time
         } else if self.typical_answer(None).await?.cost == Some(0.0) {
             CallCost::Quota

@@ -33,12 +33,16 @@ impl LiveConnector {
             model = self.offered_embeddings().await;
         }
 
+        let forwarded_to = match &model {
+            Some(model) => self.forwarding_host(model).await,
+            None => None,
+        };
         MeaningRecall {
             is_on,
             model: model.map(|model| EmbeddingModel {
                 name: model.model().to_owned(),
-                host: model.host(),
-                is_local: model.is_local(),
+                is_local: model.is_local() && forwarded_to.is_none(),
+                host: forwarded_to.unwrap_or_else(|| model.host()),
             }),
             set_by,
         }

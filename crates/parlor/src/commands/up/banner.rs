@@ -43,10 +43,13 @@ impl Banner {
     }
 
     /// Adds which model speaks, and what the worlds spend on it by themselves.
-    pub(super) fn add_model(&mut self, parts: &ServerParts, starts: Starts) {
+    pub(super) async fn add_model(&mut self, parts: &ServerParts, starts: Starts) {
         let worlds = parts.runner.worlds().all();
-        let keys = &parts.models.current().keys;
-        self.add("model", [models::in_words(&worlds, &parts.settings, keys)]);
+        let current = parts.models.current();
+        let in_use = models::in_words(&worlds, &parts.settings, &current.keys);
+        self.add("model", [in_use]);
+        self.add("hosted", describe_forwarding(parts).await);
+        self.add("key", models::offers(&current.config, &current.keys));
         self.add(
             "spends",
             worlds
@@ -87,7 +90,7 @@ pub(super) async fn print(
 
     let mut banner = Banner::new(&titles.join(", "));
     banner.add_address(address, settings);
-    banner.add_model(parts, starts);
+    banner.add_model(parts, starts).await;
     banner.add("data", [data_location(parts)]);
     banner.add("stop", [how_to_stop(parts)]);
     banner.add("closed", describe_closed(parts).await);
@@ -124,6 +127,14 @@ fn add_first_world(
     if let Some((label, request)) = first_request(world, address, parts.settings.sign_up) {
         banner.add(label, [request]);
     }
+}
+
+/// Says where the talks go, if the model is one that Ollama only forwards.
+async fn describe_forwarding(parts: &ServerParts) -> Option<String> {
+    let keys = parts.models.current().keys.clone();
+    let spec = models::spec(&parts.settings, &keys).ok()?;
+    let host = models::forwarding_host(spec.named()?, keys, parts.clock.clone()).await?;
+    Some(format!("Ollama sends this model's prompts to {host}"))
 }
 
 fn data_location(parts: &ServerParts) -> String {

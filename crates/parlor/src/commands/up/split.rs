@@ -92,10 +92,8 @@ pub(crate) async fn run(
 
     let program = std::env::current_exe().context("can't find the path of this program")?;
     let mut env = environment(settings, flags, &worlds, seed);
-    if config.connected_model().is_some() {
-        // The roles read it from the data directory, with its key; the variable would hide both.
-        env.retain(|(variable, _)| *variable != "PARLOR_LLM");
-    }
+    // The roles read a connected model from the data directory, with its key; its name in the variable would hide both.
+    env.extend(config.llm_setting().map(|llm| ("PARLOR_LLM", llm)));
 
     // Choose the addresses, and plan a process for each role.
     let (listen, _reserved) = reserve(settings.listen)?;
@@ -169,7 +167,7 @@ async fn print_banner(
     let mut banner = Banner::new(&format!("{role_count} roles, each a process of its own"));
     banner.add_address(listen, &parts.settings);
     let starts = Starts::of(!args.no_start, args.keep_going);
-    banner.add_model(parts, starts);
+    banner.add_model(parts, starts).await;
     banner.add_operation(parts).await;
 
     banner.add(
@@ -199,7 +197,6 @@ fn environment(
     );
     set("PARLOR_STORE", &settings.store);
     set("PARLOR_CACHE", &settings.cache);
-    set("PARLOR_LLM", &settings.llm);
     set("PARLOR_LLM_ATTEMPTS_MAX", &settings.llm_attempts_max);
     set("PARLOR_LLM_ENDPOINTS", &settings.llm_endpoints.join(","));
     set("PARLOR_DATA_DIR", &settings.data_dir.display());

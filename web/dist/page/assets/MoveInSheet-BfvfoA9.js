@@ -1,1 +1,0 @@
-import"./index--zujjzM2.js";import{t}from"./Sheet-C45zEBI.js";import{t as e}from"./AccountForm-DJNNgTK.js";function n(n,r){t(n,{title:`A nest of your own`,about:`An account keeps your companions for you`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get beginsNew(){return r.isNew},get forNest(){return r.world},level:3})},$$slots:{default:!0}})}export{n as default};

@@ -1,1 +1,0 @@
-import{zt as e}from"./index--zujjzM2.js";var t=e(()=>({left:null}));export{t};
