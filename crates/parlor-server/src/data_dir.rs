@@ -11,6 +11,10 @@ use std::path::Path;
 pub(crate) const LOCK_FILE: &str = "server.lock";
 /// The file that records which store the server uses.
 pub(crate) const STORE_NOTE_FILE: &str = "store-in-use.txt";
+/// The file that servers hold locked while their store is the directory's own file.
+pub(crate) const OWN_STORE_LOCK_FILE: &str = "store-in-use.lock";
+/// The file in the default data directory that records the directory and the store of this user's latest server.
+pub(crate) const LATEST_SERVER_FILE: &str = "latest-server.json";
 /// The model that was connected on the page.
 pub(crate) const MODEL_FILE: &str = "model.json";
 pub(crate) const LIMITS_FILE: &str = "model-limits.json";

@@ -152,6 +152,64 @@ async fn commands_refuse_the_default_file_while_the_server_uses_another() {
 }
 
 #[tokio::test]
+async fn commands_refuse_the_default_store_after_a_server_with_another_directory() {
+    let home = tempfile::tempdir().unwrap();
+    let home = home.path();
+    serve_ann(home, "--seed 1").await;
+    serve_ann(home, "--data-dir other").await;
+    let failed_start = run(home, "up --listen=127.0.0.1:0 --llm opnai:x").await;
+    assert_ne!(failed_start.code, Some(0));
+
+    for args in ["backup today.backup", "key rotate-signing"] {
+        let refused = run(home, args).await;
+        assert_ne!(refused.code, Some(0), "{args}");
+        let names_both =
+            refused.err.contains("other/parlor.db") && refused.err.contains("parlor/parlor.db");
+        assert!(names_both, "{args}: {}", refused.err);
+    }
+    for args in [
+        "account list --data-dir other",
+        "account list --store sqlite",
+    ] {
+        assert!(run(home, args).await.well().contains("ann"), "{args}");
+    }
+}
+
+#[tokio::test]
+async fn commands_take_the_default_store_while_a_server_runs_on_it() {
+    let home = tempfile::tempdir().unwrap();
+    let home = home.path();
+    let up = parlor(home, "up friends --quiet --no-start --listen=127.0.0.1:0");
+    let mut usual = Server::start("parlor up", up);
+    usual.ready().await;
+    serve_ann(home, "--data-dir other").await;
+
+    assert!(!run(home, "account list").await.well().contains("ann"));
+    usual.terminate().await;
+    assert_ne!(run(home, "account list").await.code, Some(0));
+}
+
+#[tokio::test]
+async fn a_backup_finds_the_files_of_its_store_and_claims_no_others() {
+    let home = tempfile::tempdir().unwrap();
+    let home = home.path();
+    serve_ann(home, "--data-dir other --store sqlite:apart.db").await;
+    fs::write(home.join("other/own-life.json"), "{}").unwrap();
+
+    let found = run(home, "backup a.backup --store sqlite:apart.db").await;
+    assert!(!found.err.contains("warning"), "{}", found.err);
+    assert!(found.well().contains("own-life.json"));
+
+    let missed = run(
+        home,
+        "backup b.backup --store sqlite:apart.db --data-dir wrong",
+    )
+    .await;
+    assert!(missed.err.contains("may lack"), "{}", missed.err);
+    assert!(!missed.well().contains("own-life.json"));
+}
+
+#[tokio::test]
 #[ignore = "needs servers: make test-all"]
 async fn commands_refuse_the_old_file_after_a_move_to_postgres() {
     let database = Database::fresh().await;

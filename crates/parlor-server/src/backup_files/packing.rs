@@ -27,6 +27,8 @@ const TEXT_EXTENSIONS: [&str; 3] = ["toml", "json", "txt"];
 pub struct PackedFiles {
     /// The worlds whose files it has.
     pub worlds: Vec<Slug>,
+    /// The files and folders of the data directory that it has.
+    pub data_entries: Vec<&'static str>,
     /// What was left out, and why.
     pub notes: Vec<String>,
 }
@@ -51,6 +53,9 @@ pub fn append(
     };
     let mut packed = PackedFiles {
         worlds: OwnWorlds::in_data_dir(data_dir).names(),
+        data_entries: data_entries()
+            .filter(|entry| data_dir.join(entry).exists())
+            .collect(),
         notes: Vec::new(),
     };
 
@@ -65,7 +70,10 @@ pub fn append(
             let text = model.without_key().to_json()?;
             zip.add(&format!("{DATA}/{MODEL_FILE}"), text.as_bytes())?;
         }
-        Err(error) => packed.notes.push(format!("{error:#}")),
+        Err(error) => {
+            packed.data_entries.retain(|entry| *entry != MODEL_FILE);
+            packed.notes.push(format!("{error:#}"));
+        }
     }
 
     for (name, outline) in outlines {

@@ -68,8 +68,8 @@ pub struct ServerParts {
     pub recorder: Option<Recorder>,
     pub metrics: Arc<Registry>,
     pub retention: RetentionPolicy,
-    /// Held while the process lives.
-    pub _lock: Option<File>,
+    /// The locks of the data directory and of its own store, held while the process lives.
+    pub _locks: [Option<File>; 2],
 }
 
 impl ServerParts {
@@ -108,7 +108,7 @@ impl ServerParts {
             recorder: None,
             metrics: self.metrics.clone(),
             retention: self.retention.clone(),
-            _lock: None,
+            _locks: [None, None],
         }
     }
 }
@@ -182,7 +182,7 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
     )?;
 
     // Migrations come after the checks, so that a store that is refused has not been upgraded.
-    prepare_store(config, &settings, &*store, kind.no_migrate).await?;
+    prepare_store(&settings, &*store, kind.no_migrate).await?;
     let wait = settings.wait.duration();
     let retention = resolve::waiting(wait, || config.retention_policy(&*store)).await?;
     resolve::waiting(wait, || warn_of_changed_issuer(&settings, &*store)).await?;
@@ -221,6 +221,8 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
         model_obstacle = Some(ConnectObstacle::Recording);
     }
 
+    // This comes last, so that a start that fails doesn't count as a server.
+    let store_lock = store_note::write(config);
     let quota_bytes = Some(settings.storage_quota_bytes());
     Ok(ServerParts {
         connections: ConnectionCounter::default(),
@@ -242,20 +244,18 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
         recorder,
         metrics,
         retention,
-        _lock: lock,
+        _locks: [lock, store_lock],
     })
 }
 
-/// Migrates the store, notes in the data directory which store is used, and decides whose keys it trusts.
+/// Migrates the store, and decides whose keys it trusts.
 async fn prepare_store(
-    config: &Config,
     settings: &Settings,
     store: &dyn Store,
     no_migrate: bool,
 ) -> anyhow::Result<()> {
     let wait = settings.wait.duration();
     resolve::waiting(wait, || migrate(store, no_migrate)).await?;
-    store_note::write(config);
     if !settings.has_broker() {
         // Without a broker, no other server works on this store.
         resolve::waiting(wait, || trust_only_own_key(store, &settings.data_dir)).await?;

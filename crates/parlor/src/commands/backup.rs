@@ -61,7 +61,10 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
 
     store_reader::check(config, StoreAccess::Read)?;
 
-    let settings = &config.settings;
+    let settings = &Settings {
+        data_dir: store_note::data_dir_of_store(config),
+        ..config.settings.clone()
+    };
     let partial_file = ScratchFile::create(with_suffix(file, ".part"))?;
     match resolve::sqlite(settings)? {
         Some(options) => back_up_sqlite(options, &partial_file.path).await?,

@@ -7,7 +7,7 @@ use parlor_ports::store::Store;
 use parlor_ports::world_records::{PeopleCounts, WorldOutline};
 use parlor_server::backup_files::PackedFiles;
 use parlor_server::config::Settings;
-use parlor_server::process::opened_file;
+use parlor_server::process::{opened_file, store_note};
 use parlor_world_files::whereabouts::{self, MissingWorld};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -48,7 +48,19 @@ pub(super) fn backed_up(
         ))?;
     }
 
+    let data_dir = settings.data_dir.display();
+    if !packed.data_entries.is_empty() {
+        let entries = packed.data_entries.join(", ");
+        say(&format!("with these from {data_dir}: {entries}"))?;
+    }
+
     notes(&packed.notes);
+    if !store_note::has_served_store(settings) {
+        eprintln!(
+            "warning: {data_dir} is not known as the data directory of this store's server, so the backup may lack the \
+             worlds and settings from its page: back up again with the server's --data-dir"
+        );
+    }
     for world in missing {
         eprintln!(
             "warning: {}. The backup has that data, but not the file: put it back or check --data-dir, and back up again",
@@ -56,10 +68,8 @@ pub(super) fn backed_up(
         );
     }
     eprintln!(
-        "note: the backup holds the store, with accounts and API keys, and what was made or set on the page in {}. It has \
-         neither a model's key, nor parlor.toml and .env, nor the key that signs tokens (usually {}), without which \
-         people's tokens must be renewed",
-        settings.data_dir.display(),
+        "note: the backup holds accounts and API keys. It has neither a model's key, nor parlor.toml and .env, nor the key \
+         that signs tokens (usually {}), without which people's tokens must be renewed",
         settings.data_dir.join(SIGNING_KEY).display()
     );
     Ok(())
