@@ -124,9 +124,11 @@ async fn costly_routes_are_limited_per_route_and_per_person() {
         (Method::PATCH, "/me", json!({ "name": "Ann" })),
         (Method::POST, "/api/characters", draft),
     ] {
+        // They come through a proxy, because an operator's requests about cards have no limit.
         let ask = async |who: &Signed| {
-            chat.ask(&who.token, method.clone(), path, body.clone())
-                .await
+            let request = chat.api.request(method.clone(), path);
+            let request = request.bearer_auth(&who.token).header("via", "1.1 proxy");
+            Api::send(request.json(&body)).await
         };
         for _ in 0..4 {
             assert_ne!(ask(&ann).await.status, 429, "{path}");

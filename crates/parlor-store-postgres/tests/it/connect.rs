@@ -81,6 +81,13 @@ async fn a_servers_certificate_is_verified_against_sslrootcert() {
         !stranger.is_retryable() && stranger.to_string().contains("sslrootcert="),
         "{stranger}"
     );
+
+    // The mode `require` checks the certificate too, once a file of authorities is given.
+    let no_authority = tempfile::NamedTempFile::new().unwrap();
+    let required = without.replace("verify-full", "require");
+    let url = format!("{required}&sslrootcert={}", no_authority.path().display());
+    let unknown = refused(&url, PostgresOptions::default()).await;
+    assert!(unknown.to_string().contains("certificate"), "{unknown}");
 }
 
 #[tokio::test]
