@@ -1,7 +1,7 @@
 //! A signed-in person, and what they may change about their account.
 
-use crate::{AccountError, Auth, GRANT_LIFE, GrantToken, signed_out};
-use chrono::{DateTime, Utc};
+use crate::{AccountError, Auth, GrantToken, signed_out};
+use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::AccountId;
 use parlor_model::people::account::{Account, AccountRole, Username, is_person_name};
 use parlor_model::people::check_in::is_zone;
@@ -9,6 +9,9 @@ use parlor_ports::PortResult;
 use parlor_ports::accounts::{GrantFilter, GrantKind};
 use parlor_ports::retention::UsedThing;
 use uuid::Uuid;
+
+/// A connection ends with its sign-in. A guest's sign-in has no end, so their connection may last this long.
+const GUEST_CONNECTION_LIFE: TimeDelta = TimeDelta::days(30);
 
 /// Somebody who has shown a valid token or cookie.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -78,7 +81,7 @@ impl Auth {
 
         if account.username.is_guest() {
             // A guest's sign-in lasts as long as the guest, whom every request keeps.
-            grant.expires_at = grant.expires_at.max(now + GRANT_LIFE);
+            grant.expires_at = grant.expires_at.max(now + GUEST_CONNECTION_LIFE);
             self.record_use(account.id.0, UsedThing::GuestCookie);
         }
         Ok(Some(SignedInPerson {

@@ -139,7 +139,7 @@ impl ReportedContext {
                 let show = http.post(format!("{base}/api/show"));
                 let shown = fetch_json(show.json(&json!({ "model": name }))).await?;
                 self.note_parameters(&shown["model_info"]["general.parameter_count"]);
-                let is_forwarded = super::listing::remote_host(&shown).is_some();
+                let is_forwarded = super::list_entry::remote_host(&shown).is_some();
                 self.is_forwarded.store(is_forwarded, Ordering::Relaxed);
                 return ollama_context(&shown);
             }

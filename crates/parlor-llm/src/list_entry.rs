@@ -127,6 +127,13 @@ pub(super) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
     }
 }
 
+/// The address to which Ollama forwards a model's prompts, from the model's entry in `/api/tags` or from `/api/show`.
+pub(super) fn remote_host(entry: &Value) -> Option<&str> {
+    entry["remote_host"]
+        .as_str()
+        .filter(|host| !host.is_empty())
+}
+
 fn has_alias(entry: &Value, name: &str) -> bool {
     entry["aliases"]
         .as_array()

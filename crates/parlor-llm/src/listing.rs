@@ -10,7 +10,7 @@ pub(super) use temperature::{FLASH_ALIASES, gemini_version, ignores_temperature}
 
 use super::fault::{ErrorContext, NOT_JSON};
 use super::http;
-use super::list_entry::LIST_BYTES_MAX;
+use super::list_entry::{LIST_BYTES_MAX, remote_host};
 use super::model::{ModelError, ModelFault};
 use super::spec::{NamedModel, Provider};
 use super::transport::Transport;
@@ -43,13 +43,6 @@ pub(super) async fn chat_model_names(
             && (scope == ListScope::All || remote_host(entry).is_none())
     };
     fetch_names(transport, list_address(&transport.model), &is_wanted, now).await
-}
-
-/// The address to which Ollama forwards a model's prompts, from the model's entry in `/api/tags` or from `/api/show`.
-pub(super) fn remote_host(entry: &Value) -> Option<&str> {
-    entry["remote_host"]
-        .as_str()
-        .filter(|host| !host.is_empty())
 }
 
 /// The host to which the endpoint forwards the prompts for the transport's model, if its list names one.
