@@ -280,15 +280,9 @@ impl<'a> MemoryReach<'a> {
 
     /// True if the speaker has heard this line of the current talk, and may use it before those who listen now.
     fn is_known_here(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
-        let is_shared = hearers(current).may_hear(line);
-        let is_gossip_about_absent = line.passes_on.is_some()
-            && !line
-                .account
-                .is_some_and(|person| self.reading.search.listeners.contains(&person));
         line.order < current.too_late_from
             && line.audience.contains(&current.speaker)
-            && is_shared
-            && !is_gossip_about_absent
+            && hearers(current).may_hear(line)
     }
 
     /// False for a line of a branch of the current talk, and for one from before the person asked to be forgotten.

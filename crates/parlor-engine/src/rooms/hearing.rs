@@ -1,9 +1,8 @@
 //! Which of the lines that a character has witnessed in this room may be in its prompt, given who will hear the answer.
 //!
-//! Only the people who listen limit that: a line is left out if it is [`Privacy::Confided`] and one of them missed it. Any other
+//! Only the people who listen limit that: a line is left out if it is not [`Privacy::Open`] and one of them missed it. Any other
 //! line that a listener missed is marked. The exception is a line about a danger, which is kept from other characters too.
 
-use parlor_model::SpeakerRole;
 use parlor_model::talks::talk::{Privacy, RoomTurn, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_world::prompt::HearingMark;
 
@@ -30,35 +29,50 @@ impl Hearers<'_> {
         seats
     }
 
-    /// Returns how private a line is. An answer is as private as the most private line in its prompt, until the
-    /// room's owner shares it.
+    /// Returns how private a line is. An answer is as private as the most private line in its prompt, until it is shared.
     pub fn privacy(self, line: &TalkLine) -> Privacy {
-        if line.whisper || self.talk.is_from_chat(line) || line.crisis_care().is_some() {
-            return Privacy::Confided;
-        }
-
-        let is_answer =
-            line.role == SpeakerRole::Ai && line.account.is_some() && line.passes_on.is_none();
-        if is_answer && !self.talk.has_shared(line) {
+        let is_answer = line.is_by_character() && line.account.is_some();
+        if line.whisper {
+            Privacy::Whispered
+        } else if line.crisis_care().is_some() || line.passes_on.is_some() {
+            Privacy::Confided
+        } else if line.changes.shared {
+            Privacy::Open
+        } else if is_answer && line.drawn_from == Privacy::Whispered {
+            Privacy::Whispered
+        } else if self.talk.has_shared(line) {
+            Privacy::Open
+        } else if self.talk.is_confided(line) {
+            Privacy::Confided
+        } else if is_answer {
             line.drawn_from
         } else {
             Privacy::Open
         }
     }
 
-    /// True if the line may be in a prompt for these hearers.
+    /// True if the line may be in a prompt for these hearers. Gossip may be only if no other person listens than the one
+    /// whom it is about.
     pub fn may_hear(self, line: &TalkLine) -> bool {
         if line.crisis_care().is_some() {
             return self.who_missed(line).next().is_none();
         }
+        if line.passes_on.is_some() {
+            let people = self
+                .seats
+                .iter()
+                .filter_map(|seat| self.talk.member(*seat)?.account);
+            return people.eq(line.account);
+        }
         self.privacy(line) == Privacy::Open || !self.is_missed_by_a_person(line)
     }
 
-    /// True for a line that was said aloud, and is kept from these hearers only because the owner hasn't shared it.
+    /// True for a line that was said aloud, and is kept from these hearers only because it hasn't been shared.
     pub fn is_withheld_until_shared(self, line: &TalkLine) -> bool {
         let is_never_shared = line.whisper
-            || line.crisis_care().is_some()
-            || (self.talk.state.options.shares_story && self.talk.is_from_chat(line));
+            || line.fallback
+            || line.passes_on.is_some()
+            || line.crisis_care().is_some();
         !is_never_shared && !self.may_hear(line)
     }
 

@@ -500,7 +500,7 @@ impl RoomRules {
 
 /// Counts a line and updates the bonds of the characters that it addresses.
 fn record_line(room: &mut Talk, line: &TalkLine) {
-    room.state.lines = line.order;
+    room.count_line(line.order);
     room.updated_at = room.updated_at.max(line.at);
     for seat in line.to.iter().filter(|seat| line.audience.contains(seat)) {
         let listener = room.member(*seat).filter(|member| !member.is_person());

@@ -91,6 +91,10 @@ impl RoomRules {
             return Err(SeatRefusal::People(self.settings.people_max));
         }
 
+        if room.seat_of(account).is_none() && people_count > 0 {
+            room.record_arrival();
+        }
+
         Self::tell_apart(room);
         let seat = match room.person(account) {
             Some(member) => member.seat,
@@ -232,7 +236,7 @@ fn add_member(
     character: Option<RoomCharacter>,
     standing: MemberStanding,
 ) -> SeatNumber {
-    // Everything that the two of a former chat have said before the first other member joins stays confided.
+    // A former chat counts as one until its first other member joins.
     if room.state.confided_through > 0 && room.state.seats == PERSON_SEAT {
         room.state.confided_through = room.state.lines;
     }

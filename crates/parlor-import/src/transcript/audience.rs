@@ -15,9 +15,6 @@ pub(super) fn write(audience: &TranscriptAudience, chat: &ChatTranscript) -> Map
     if audience.is_whisper {
         fields.insert("whisper".into(), json!(true));
     }
-    if audience.is_private {
-        fields.insert("private".into(), json!(true));
-    }
     fields
 }
 
@@ -38,7 +35,6 @@ pub(super) fn read(fields: &Members, characters: &[String]) -> TranscriptAudienc
     TranscriptAudience {
         characters: heard,
         is_whisper,
-        is_private: fields.get("private") == Some(true),
     }
 }
 

@@ -9,12 +9,14 @@ mod merge;
 mod narration;
 mod options;
 mod personas;
+mod sharing;
 
 pub use crate::id::SeatNumber;
 pub use crate::talks::talk_options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
 pub use chat::{CHARACTER_SEAT, ChatDetails, PERSON_SEAT};
 pub use merge::SeatMerge;
 pub use narration::{NARRATOR, NARRATOR_SEAT};
+pub use sharing::TimeAlone;
 
 use crate::ChatTask;
 use crate::conversations::conversation::SpeakerRole;
@@ -93,8 +95,9 @@ pub struct TalkState {
     /// Who the people at these seats are here.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub personas: BTreeMap<SeatNumber, SeatPersona>,
-    /// The lines up to this order were said while the room was still a chat. They are left out of prompts while another
-    /// person is listening.
+    #[serde(skip_serializing_if = "TimeAlone::is_default")]
+    pub alone: TimeAlone,
+    /// The lines up to this order were said while the room was still a chat.
     pub confided_through: u32,
     /// True if it began as a chat, or branched off from a room that did. See [`Talk::began_as_chat`].
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -102,10 +105,10 @@ pub struct TalkState {
     /// The answer that was still pending when the chat became a room. It is confided too, whatever its order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confided_answer: Option<MessageId>,
-    /// The members with whom the owner has shared those lines.
+    /// The members with whom the owner has shared the story.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub story_told_to: Vec<SeatNumber>,
-    /// The answers up to this order that the owner heard aloud count as open, whatever they drew on.
+    /// The answers up to this order that the owner heard aloud count as open, unless they drew on a whisper.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answers_shared_through: Option<u32>,
     /// Name of the place at which a person joined in.
@@ -153,8 +156,9 @@ pub struct TalkState {
 pub struct SeatPersona {
     /// The id of a persona of the account at this seat. That persona may have been deleted since.
     pub id: Uuid,
-    /// True if it was chosen while the talk was a chat, which makes it as private as the chat's lines.
-    pub is_from_chat: bool,
+    /// True if the owner has played it while alone, which makes it as private as those lines.
+    #[serde(rename = "is_from_chat")]
+    pub is_confided: bool,
 }
 
 /// What a person has missed since the process that holds their connection was presumed dead.
@@ -268,11 +272,12 @@ pub struct RoomTurn {
 pub enum Privacy {
     /// Said aloud in this room.
     Open,
-    /// From a whisper, another talk, a former chat, a note or a crisis, and so kept from the people who missed it. This is the
-    /// default when nothing is known.
+    /// From another talk, a time when one person was alone here, a note or a crisis, and so kept from the people who missed
+    /// it until it is shared. This is the default when nothing is known.
     #[default]
-    #[serde(alias = "whispered")]
     Confided,
+    /// From a whisper in this room, and so shared only line by line.
+    Whispered,
 }
 
 impl Privacy {

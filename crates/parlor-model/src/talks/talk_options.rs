@@ -67,7 +67,7 @@ pub struct TalkOptions {
     /// True if it recalls no other talk, and is recalled in none.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_separate: bool,
-    /// True if those who join a former chat may learn what was said in it.
+    /// True if those who join may learn what was said while the owner was alone.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub shares_story: bool,
     /// True if it began with the lines of a file. Its greeting is among those, so the card's is left out.

@@ -63,8 +63,6 @@ pub struct TranscriptAudience {
     /// The characters who said or heard it, by index in [`ChatTranscript::characters`]. `None` if all did.
     pub characters: Option<Vec<usize>>,
     pub is_whisper: bool,
-    /// True if it was said while the talk was a chat, and has not been shared.
-    pub is_private: bool,
 }
 
 impl TranscriptAudience {

@@ -17,6 +17,6 @@ pub enum WithheldReason {
     Forgotten,
     /// The reader has loaded a save from before it was said.
     Rewound,
-    /// Somebody in the room missed it, and it may draw on something private. The room's owner can share it.
+    /// Somebody in the room missed it, and it is private or may draw on something private. Whoever may edit it can share it.
     Private,
 }

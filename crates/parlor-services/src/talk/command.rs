@@ -49,7 +49,7 @@ impl TalkCommand {
             Self::Stop | Self::FalseAlarm => false,
             Self::Edit(_, edit) | Self::EditKeepingBranches(_, edit) => !matches!(
                 edit,
-                LineEdit::Delete | LineEdit::Choose(_) | LineEdit::Restore
+                LineEdit::Delete | LineEdit::Choose(_) | LineEdit::Restore | LineEdit::Share
             ),
             _ => true,
         }

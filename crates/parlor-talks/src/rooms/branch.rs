@@ -118,6 +118,7 @@ impl RoomHost {
                 branched_from: lineage.branched_from,
                 options: source.options_for(new.owner),
                 personas: source_state.personas,
+                alone: source.time_alone_in_branch(seat, last.order),
                 confided_through: source_state.confided_through.min(last.order),
                 confided_answer: source_state.confided_answer,
                 was_chat: source.began_as_chat(),

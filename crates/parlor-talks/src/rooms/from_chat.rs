@@ -69,7 +69,7 @@ impl RoomHost {
             rules.carry_on_chat(&mut room, &latest, seen.stopped_after, self.id);
             if self.store().chat_to_room(&room, seen).await? {
                 let local = self.local_room(id).await?;
-                self.share_chat_history(&local, &local.lock().await).await?;
+                self.tell_shared_story(&local, &local.lock().await).await?;
                 self.start_speaking(&local);
                 return local.room();
             }
@@ -114,6 +114,7 @@ fn turn_into_room(
     talk.revision = 1;
     talk.state.lines = line_count;
     talk.state.was_chat = true;
+    talk.share_story(talk.state.options.shares_story);
     seat_members(rules, talk, owner_name.as_deref(), newcomer)
 }
 

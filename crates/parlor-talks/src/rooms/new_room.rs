@@ -170,9 +170,6 @@ pub(super) fn fill_from_import(
 
         // Update the room's state as if the line had just been said.
         room.state.lines = line.order;
-        if audience.is_private {
-            room.state.confided_through = line.order;
-        }
         room.created_at = room.created_at.min(line.at);
         room.updated_at = room.updated_at.max(line.at);
         lines.push(TalkLine {

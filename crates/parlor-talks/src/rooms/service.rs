@@ -231,7 +231,7 @@ impl RoomService {
         let local = host.local_room(id).await?;
         let locked = local.lock().await;
         locked.refresh().await?;
-        host.share_chat_history(&local, &locked).await?;
+        host.tell_shared_story(&local, &locked).await?;
 
         let room = local.room()?;
         let seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
@@ -302,8 +302,8 @@ impl RoomService {
 }
 
 impl RoomHost {
-    /// Reloads a room and then changes it, so that nothing is refused because of stale state. Afterwards it shares
-    /// a former chat's history with any new members, and starts the turns that are pending.
+    /// Reloads a room and then changes it, so that nothing is refused because of stale state. Afterwards it tells
+    /// a shared story to any new members, and starts the turns that are pending.
     pub(super) async fn change_afresh(
         self: &Arc<Self>,
         id: ConversationId,
@@ -313,7 +313,7 @@ impl RoomHost {
         let locked = local.lock().await;
         locked.refresh().await?;
         locked.change(|room| change(room).map(|()| None)).await?;
-        self.share_chat_history(&local, &locked).await?;
+        self.tell_shared_story(&local, &locked).await?;
         self.start_speaking(&local);
         local.room()
     }

@@ -102,7 +102,7 @@ fn note_listeners(room: &mut Talk, listeners: &TalkListeners, host: Uuid) {
 }
 
 /// True if a member's account is gone, and their lines with it; more lines were edited than the room lists; or the
-/// story was shared.
+/// story was shared, or a new line has ended its sharing.
 fn is_outdated(before: &Talk, room: &Talk) -> bool {
     let edits = room.state.changes.saturating_sub(before.state.changes) as usize;
     before
@@ -111,6 +111,8 @@ fn is_outdated(before: &Talk, room: &Talk) -> bool {
         .any(|member| room.member(member.seat).is_none())
         || edits > room.state.changed.len()
         || room.state.story_told_to != before.state.story_told_to
+        || (room.state.lines > before.state.lines
+            && room.state.options.shares_story != before.state.options.shares_story)
 }
 
 /// Lists what members see of each other: the seat, the name, and whether the member is present.

@@ -1,27 +1,48 @@
-//! Lets the owner of a former chat share the story so far: those who have joined are added to the audience of its
-//! lines.
+//! Shares the story: those who have joined are added to the audience of what was said while the owner was alone.
 
 use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
 use crate::talk::commands::{CHANGE_TRIES_MAX, too_many_changes};
-use parlor_model::talks::talk::{PERSON_SEAT, Talk};
-use parlor_ranking::{FoundLine, Past, RecallScope};
+use parlor_model::talks::talk::{Privacy, SeatNumber, Talk, TalkLine, TalkMember};
+use parlor_ranking::{FoundLine, LineIndex, Past, RecallScope};
 use parlor_services::talk::error::TalkError;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
-/// Selects the lines that a room has from its time as a chat, apart from whispers.
-struct FormerChat<'a>(&'a Talk);
+/// Selects the lines that one member learns when the story is shared.
+struct SharedStory<'a> {
+    room: &'a Talk,
+    member: &'a TalkMember,
+    /// For each seat, the order of the first whisper that it heard.
+    first_whispers: BTreeMap<SeatNumber, u32>,
+}
 
-impl RecallScope for FormerChat<'_> {
+impl SharedStory<'_> {
+    /// Earlier data formats don't record that an answer drew on a whisper, so it is enough that its speaker had heard one.
+    fn may_repeat_whisper(&self, line: &TalkLine) -> bool {
+        let first_whisper = self.first_whispers.get(&line.seat);
+        let follows_whisper = first_whisper.is_some_and(|order| *order < line.order);
+        line.is_by_character()
+            && !line.changes.shared
+            && match line.drawn_from {
+                Privacy::Open => false,
+                Privacy::Confided => follows_whisper,
+                Privacy::Whispered => true,
+            }
+    }
+}
+
+impl RecallScope for SharedStory<'_> {
     fn may_recall(&self, found: FoundLine<'_>) -> bool {
         let line = &found.indexed.line;
-        self.0.is_from_chat(line) && !line.whisper && line.account == Some(self.0.owner)
+        self.room.is_story_for(self.member, line) && !line.whisper && !self.may_repeat_whisper(line)
     }
 }
 
 impl RoomHost {
     /// Shares the story with the members who don't have it yet, if any. They are marked only afterwards, so if the
     /// process is killed, the next connection finishes the work.
-    pub(super) async fn share_chat_history(
+    pub(super) async fn tell_shared_story(
         &self,
         local: &LocalRoom,
         locked: &LockedRoom<'_>,
@@ -29,28 +50,19 @@ impl RoomHost {
         for _ in 0..CHANGE_TRIES_MAX {
             let seen = local.room()?;
             let state = &seen.state;
-            // Whoever has joined since the chat has a higher seat than its person.
-            let untold_seats: Vec<_> = seen
-                .seated()
-                .map(|member| member.seat)
-                .filter(|seat| *seat > PERSON_SEAT && !state.story_told_to.contains(seat))
-                .collect();
-            // `confided_through` is the order of the chat's last line, so zero means that there is no story.
-            if !state.options.shares_story || state.confided_through == 0 || untold_seats.is_empty()
-            {
+            let untold = seen.awaiting_story();
+            if untold.is_empty() {
                 return Ok(());
             }
 
-            let orders = self.orders_of_story(&seen).await?;
-            // The store takes ranges, so consecutive orders are joined.
-            let ranges: Vec<_> = orders
-                .chunk_by(|one, next| one + 1 == *next)
-                .map(|consecutive| consecutive[0]..=consecutive[consecutive.len() - 1])
-                .collect();
-            for seat in &untold_seats {
-                for range in &ranges {
+            let index = self.index_of(&seen).await?;
+            for member in &untold {
+                // The store takes ranges, so consecutive orders are joined.
+                for run in
+                    orders_of_story(&seen, member, &index).chunk_by(|one, next| one + 1 == *next)
+                {
                     self.store()
-                        .add_to_audience(seen.id, *seat, range.clone())
+                        .add_to_audience(seen.id, member.seat, run[0]..=run[run.len() - 1])
                         .await?;
                 }
             }
@@ -59,7 +71,9 @@ impl RoomHost {
                 .update(|room| {
                     // An edit writes its whole line, and may have restored the old audience.
                     if room.state.changes == state.changes {
-                        room.state.story_told_to.extend(&untold_seats);
+                        room.state
+                            .story_told_to
+                            .extend(untold.iter().map(|member| member.seat));
                         room.state.admissions += 1;
                         // A new version that is being written was not meant for the new members.
                         room.state.turns.retain(|turn| turn.rewrites.is_none());
@@ -70,9 +84,7 @@ impl RoomHost {
         Err(too_many_changes())
     }
 
-    /// The orders of the lines to share. Lines that are never recalled are not shared either, above all those from a
-    /// crisis.
-    async fn orders_of_story(&self, room: &Talk) -> Result<Vec<u32>, TalkError> {
+    async fn index_of(&self, room: &Talk) -> Result<Arc<LineIndex>, TalkError> {
         let runtime = self.runtime_for(room)?;
         let phrases = &runtime.engine.world().crisis_phrases;
         let source = self
@@ -81,16 +93,32 @@ impl RoomHost {
             .past
             .room(self.parts.memory.store(), phrases, room.id, room.revision)
             .await?;
-
-        let index = source.snapshot().await.index;
-        let indexes = [&*index];
-        let scope = FormerChat(room);
-        let past = Past::new(&indexes, &scope);
-        let mut orders: Vec<_> = past
-            .latest()
-            .map(|found| found.indexed.line.order)
-            .collect();
-        orders.sort_unstable();
-        Ok(orders)
+        Ok(source.snapshot().await.index)
     }
+}
+
+/// The orders of the lines to share with a member. Lines that are never recalled are not shared either, above all those
+/// from a crisis.
+fn orders_of_story(room: &Talk, member: &TalkMember, index: &LineIndex) -> Vec<u32> {
+    let mut first_whispers = BTreeMap::new();
+    for whisper in index
+        .lines_of(room.id)
+        .filter(|indexed| indexed.line.whisper)
+    {
+        for seat in &whisper.line.audience {
+            first_whispers.entry(*seat).or_insert(whisper.line.order);
+        }
+    }
+
+    let story = SharedStory {
+        room,
+        member,
+        first_whispers,
+    };
+    let mut orders: Vec<_> = Past::new(&[index], &story)
+        .latest()
+        .map(|found| found.indexed.line.order)
+        .collect();
+    orders.sort_unstable();
+    orders
 }

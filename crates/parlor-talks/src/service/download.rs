@@ -157,7 +157,6 @@ impl TalkDownload {
             // `None` stands for all characters.
             characters: is_partial.then_some(hearers),
             is_whisper: line.whisper,
-            is_private: self.talk.is_from_chat(line) && !self.talk.state.options.shares_story,
         }
     }
 }

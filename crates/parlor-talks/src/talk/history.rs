@@ -131,11 +131,9 @@ impl WitnessedLines {
         // Keep the lines that the speaker remembers and the listeners may hear. Gossip is left out, and `last` is added
         // below.
         let hearers = context.hearers();
-        let omits_private_lines = lines.iter().any(|line| {
-            line.passes_on.is_none()
-                && context.is_own_memory(line)
-                && hearers.is_withheld_until_shared(line)
-        });
+        let omits_private_lines = lines
+            .iter()
+            .any(|line| context.is_own_memory(line) && hearers.is_withheld_until_shared(line));
         lines.retain(|line| {
             line.order > after
                 && line.passes_on.is_none()

@@ -186,11 +186,13 @@ pub(crate) struct TalkChangeRequest {
     story: Option<bool>,
     /// True: it recalls no other talk, and is recalled in none. False undoes that, also for what has been said.
     separate: Option<bool>,
-    /// Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
-    /// been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
+    /// Whether people who join, or have joined, get to know what was said while you were the only person here. It also
+    /// shares your answers so far, and your note and persona. Characters who join a chat learn that chat too. Whispers,
+    /// and answers that drew on them, stay private. What has been shared stays so.
     pub(crate) share_story: Option<bool>,
     /// In a room. True: characters may tell those who missed them of the answers that you have heard aloud so far, even
-    /// if these drew on a whisper, the author's note or another talk. False undoes that.
+    /// if these drew on your own lines, the author's note or another talk. Your own lines, the chat that the room was,
+    /// and answers that drew on a whisper stay private. False undoes that.
     share_answers: Option<bool>,
     /// The id of the persona that you appear as. With an empty one you are yourself again. In a room, every person
     /// chooses their own.
@@ -267,8 +269,8 @@ pub(crate) struct TalkOptionsShape {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     separate: bool,
-    /// Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
-    /// owner of a room that began as one or has an author's note.
+    /// Whether those who join get to know what was said while the owner was the only person here. Only the owner has
+    /// it, and in a chat only if it is true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) share_story: Option<bool>,
     /// The id of the persona that you appear as; left out if you are yourself.
@@ -281,10 +283,6 @@ impl TalkOptionsShape {
     /// The talk's options as this member sees them.
     pub(crate) fn of(talk: &Talk, account: Uuid, world: Option<&World>) -> Self {
         let is_owner = talk.owner == account;
-        // What can be shared is the lines from when the talk was a chat, and the author's note.
-        let has_story_to_share =
-            talk.state.confided_through > 0 || !talk.state.options.note.is_empty();
-
         let options = talk.options_for(account);
         Self {
             greeting: world
@@ -298,7 +296,7 @@ impl TalkOptionsShape {
             story: world.map_or(options.is_story == Some(true), |world| world.is_story(talk)),
             blank: options.is_blank,
             separate: options.is_separate,
-            share_story: (is_owner && has_story_to_share).then_some(options.shares_story),
+            share_story: is_owner.then_some(options.shares_story),
             persona: talk.persona_of(account),
             note: options.note,
         }

@@ -40,19 +40,23 @@ pub(crate) struct LineChange {
     version: Option<usize>,
     /// True: return a line that is `withheld` to the characters' prompts.
     restore: Option<bool>,
+    /// True: let the characters tell the people who missed it of a line that is `withheld` as `private`.
+    share: Option<bool>,
 }
 
 impl LineChange {
     pub(crate) fn into_edit(self, text_bytes_max: usize) -> Result<LineEdit, Problem> {
-        match (self.content, self.version, self.restore.unwrap_or_default()) {
-            (Some(content), None, false) => {
+        let marks = (self.restore == Some(true), self.share == Some(true));
+        match (self.content, self.version, marks) {
+            (Some(content), None, (false, false)) => {
                 Ok(LineEdit::Replace(checked_content(content, text_bytes_max)?))
             }
-            (None, None, true) => Ok(LineEdit::Restore),
-            (None, Some(version), false) => Ok(LineEdit::Choose(version)),
+            (None, Some(version), (false, false)) => Ok(LineEdit::Choose(version)),
+            (None, None, (true, false)) => Ok(LineEdit::Restore),
+            (None, None, (false, true)) => Ok(LineEdit::Share),
             _ => Err(Problem::refused(
                 "invalid_content",
-                "give either 'content' or 'version', or set 'restore' to true",
+                "give either 'content' or 'version', or set 'restore' or 'share' to true",
             )),
         }
     }

@@ -78,6 +78,9 @@ pub struct LineChanges {
     /// True if it is hidden because a provider's content filter rejects prompts that have its current text.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub rejected: bool,
+    /// True if its current text was shared with the people who missed it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub shared: bool,
     /// True if it was imported without summaries, so that no summary is written from it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub skips_summaries: bool,
@@ -212,7 +215,8 @@ impl LineChanges {
             | LineEdit::FalseAlarm
             | LineEdit::NoticeDanger
             | LineEdit::Reject
-            | LineEdit::Restore => {}
+            | LineEdit::Restore
+            | LineEdit::Share => {}
         }
     }
 
@@ -263,6 +267,10 @@ impl LineChanges {
                 *fallback = was_fallback;
                 self.restorations += 1;
                 (self.hidden, self.rejected) = (false, false);
+            }
+            LineEdit::Share => {
+                *fallback = was_fallback;
+                self.shared = true;
             }
             LineEdit::Replace(new) | LineEdit::Amend { text: new, .. } => {
                 text.clone_from(new);
@@ -320,13 +328,10 @@ impl LineChanges {
         if self.rejected && !keeps_text {
             (self.hidden, self.rejected) = (false, false);
         }
+        self.shared &= edit.only_marks();
         self.amended = match edit {
             LineEdit::Amend { digest, .. } => Some(*digest),
-            LineEdit::FalseAlarm
-            | LineEdit::NoticeDanger
-            | LineEdit::Reject
-            | LineEdit::Restore => self.amended,
-            _ => None,
+            _ => self.amended.filter(|_| edit.only_marks()),
         };
     }
 
@@ -398,9 +403,19 @@ pub enum LineEdit {
     Reject,
     /// Leaves the text as it is, and returns a withheld line to the prompts.
     Restore,
+    /// Leaves the text as it is, and lets characters tell it to the people who missed it.
+    Share,
 }
 
 impl LineEdit {
+    /// True if the edit leaves the line's text as it is.
+    fn only_marks(&self) -> bool {
+        matches!(
+            self,
+            Self::FalseAlarm | Self::NoticeDanger | Self::Reject | Self::Restore | Self::Share
+        )
+    }
+
     /// True if the edit removes text that must not be remembered.
     pub fn takes_back(&self) -> bool {
         matches!(

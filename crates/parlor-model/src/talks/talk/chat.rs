@@ -93,7 +93,7 @@ impl Talk {
         };
         let persona = session.options.persona.iter().map(|persona| SeatPersona {
             id: persona.id,
-            is_from_chat: true,
+            is_confided: true,
         });
 
         Self {

@@ -31,6 +31,7 @@ impl Talk {
 
     /// Records that a person gives up or loses their seat. At that point they know everybody by their current name.
     pub fn record_departure(&mut self, seat: SeatNumber) {
+        self.record_company();
         self.state.missed_title.retain(|former| *former != seat);
         for member in &mut self.members {
             member.known_as.remove(&seat);

@@ -1,6 +1,6 @@
 //! How a room follows its owner's choices.
 
-use super::{Privacy, SeatNumber, Talk, TalkLine, TalkMember};
+use super::{Privacy, SeatNumber, Talk, TalkMember};
 use crate::talks::talk_options::{TalkChange, TalkOptions};
 use uuid::Uuid;
 
@@ -42,18 +42,18 @@ impl Talk {
             || self.state.story_told_to.contains(&member.seat)
     }
 
-    /// True if this person knows the greeting. That of a room which began as a chat belongs to its story.
+    /// True if this person knows the greeting. That of a room which its owner began alone belongs to its story.
     pub fn has_heard_greeting(&self, account: Uuid) -> bool {
         let is_story_shared = self
             .seat_of(account)
             .is_some_and(|seat| self.state.story_told_to.contains(&seat));
-        account == self.owner || self.state.confided_through == 0 || is_story_shared
+        account == self.owner || !self.begins_confided() || is_story_shared
     }
 
     /// How private the greeting makes an answer, or `None` if a prompt for these listeners must not have it. A card's greeting
-    /// is no secret, but the owner's own text is as private as the chat that it opened.
+    /// is no secret, but the owner's own text is as private as the lines that follow it.
     pub fn greeting_privacy(&self, listeners: &[SeatNumber]) -> Option<Privacy> {
-        if self.state.options.edited_greeting.is_none() || self.state.confided_through == 0 {
+        if self.state.options.edited_greeting.is_none() || !self.begins_confided() {
             return Some(Privacy::Open);
         }
         listeners
@@ -61,17 +61,6 @@ impl Talk {
             .filter_map(|seat| self.member(*seat)?.account)
             .all(|account| self.has_heard_greeting(account))
             .then_some(Privacy::Confided)
-    }
-
-    /// True if the owner has shared this answer with those who missed it.
-    pub fn has_shared(&self, answer: &TalkLine) -> bool {
-        self.state
-            .answers_shared_through
-            .is_some_and(|through| answer.order <= through)
-            && !answer.whisper
-            && self
-                .seat_of(self.owner)
-                .is_some_and(|owner| answer.audience.contains(&owner))
     }
 
     /// Makes a change that the owner has asked for.
@@ -94,6 +83,9 @@ impl Talk {
             .is_some_and(|note| *note != self.state.options.note);
         if is_note_changed {
             self.state.note_audience = self.seated().map(|member| member.seat).collect();
+        }
+        if let Some(shares) = change.shares_story {
+            self.share_story(shares);
         }
         if let Some(shares) = change.shares_answers {
             self.state.answers_shared_through = shares.then_some(self.state.lines);

@@ -68,12 +68,12 @@ impl Talk {
             member.earlier_personas.push(ended);
         }
 
-        let is_from_chat = false;
+        let is_confided = false;
         match persona {
             Some(id) => self
                 .state
                 .personas
-                .insert(seat, SeatPersona { id, is_from_chat }),
+                .insert(seat, SeatPersona { id, is_confided }),
             None => self.state.personas.remove(&seat),
         };
     }
@@ -99,17 +99,17 @@ impl Talk {
         persona: &SeatPersona,
         listeners: &[SeatNumber],
     ) -> Option<Privacy> {
-        if !persona.is_from_chat || self.state.options.shares_story {
+        if !persona.is_confided || self.state.options.shares_story {
             return Some(Privacy::Open);
         }
 
-        let all_know_chat = listeners.iter().all(|listener| {
+        let all_know_story = listeners.iter().all(|listener| {
             *listener == seat
                 || self.state.story_told_to.contains(listener)
                 || self
                     .member(*listener)
                     .is_some_and(|member| !member.is_person())
         });
-        all_know_chat.then_some(Privacy::Confided)
+        all_know_story.then_some(Privacy::Confided)
     }
 }

@@ -324,7 +324,7 @@ impl TalkHandle {
         .await
     }
 
-    /// Lets those who join a former chat know what was said in it, and its note.
+    /// Lets those who join know what was said while this person was the only one here, and the note.
     pub async fn share_story(&self) -> Result<(), ParlorError> {
         self.change(TalkChange {
             shares_story: Some(true),
@@ -333,7 +333,8 @@ impl TalkHandle {
         .await
     }
 
-    /// Lets the characters tell those who join what they have said aloud so far, even if it came from other talks.
+    /// Lets the characters tell those who join what they have said aloud so far, even if it came from other talks,
+    /// unless it drew on a whisper.
     pub async fn share_answers(&self) -> Result<(), ParlorError> {
         self.change(TalkChange {
             shares_answers: Some(true),

@@ -209,11 +209,11 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         Ok(TalkOutcome::GoingOn(last))
     }
 
-    /// Replaces a line's words, chooses one of its versions, restores it, or deletes it.
+    /// Replaces a line's words, chooses one of its versions, restores or shares it, or deletes it.
     async fn edit(&self, id: MessageId, edit: &LineEdit, wanted_scope: EditScope) -> Outcome {
         let deed = match edit {
             LineEdit::Delete => Deed::Delete,
-            LineEdit::Restore => Deed::Restore,
+            LineEdit::Restore | LineEdit::Share => Deed::Restore,
             _ => Deed::Change,
         };
         // Each attempt reads the line afresh. Another one is needed if the line or one of its copies changes meanwhile.
@@ -223,7 +223,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             if edit == LineEdit::Restore {
                 return_to_notebooks(&**self.parts.store(), &talk, self.visitor.account, &line)
                     .await?;
-            } else {
+            } else if edit != LineEdit::Share {
                 line.care = stretch::mark_changed(self.parts, &talk, &line, &edit).await?;
             }
 
