@@ -1,25 +1,63 @@
 //! Changes what a character remembers of a person, at that person's request.
 
+use crate::forgetting::Forgetting;
 use crate::parts::MemoryParts;
+use chrono::{DateTime, Utc};
 use parlor_model::talks::session::character_id;
+use parlor_model::{ConversationId, LineKey};
 use parlor_ports::memories::{Acquaintance, PersonMemory, ReplacedText};
+use parlor_ports::notebook::{Notebook, NotebookMark};
+use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use std::collections::BTreeMap;
 
 /// Maximum number of attempts at a change that conflicts with a new summary.
 const CHANGE_TRIES_MAX: usize = 5;
 
-/// Makes a character forget all that a person has said so far, and remember only `notes`. That includes what it has
-/// heard in other worlds. A talk that the person continues still has its own lines.
-pub async fn forget_person(
-    parts: &MemoryParts,
-    acquaintance: &Acquaintance,
-    notes: &str,
-) -> PortResult<()> {
-    for elsewhere in in_other_worlds(parts, acquaintance).await? {
-        forget_in_world(parts, &elsewhere, "").await?;
+/// Makes a character forget all that has been said in a notebook's talks, and what the person has written into it. The
+/// common notebook includes what the character has heard in other worlds.
+pub async fn forget_everything(parts: &MemoryParts, notebook: &Notebook) -> PortResult<()> {
+    let acquaintance = &notebook.acquaintance;
+    if let Some(story) = notebook.story_id() {
+        clear(parts, acquaintance, Some(story)).await?;
+        if !notebook.is_apart() {
+            parts.store().void_summary(acquaintance).await?;
+        }
+        return Ok(());
     }
-    forget_in_world(parts, acquaintance, notes).await
+
+    let elsewhere = in_other_worlds(parts, acquaintance).await?;
+    for acquaintance in elsewhere.iter().chain([acquaintance]) {
+        // The lines come first. A summary that is being written from them then can't be stored.
+        clear(parts, acquaintance, None).await?;
+        change_memory(parts, acquaintance, |mut memory| {
+            memory.notes.clear();
+            memory.void_summary();
+            memory
+        })
+        .await?;
+    }
+    Ok(())
+}
+
+/// When the person last had the character forget everything in this notebook, if they ever did.
+pub async fn forgotten_until(
+    store: &dyn PersonMemoryStore,
+    notebook: &Notebook,
+) -> PortResult<Option<DateTime<Utc>>> {
+    let Acquaintance {
+        owner,
+        world,
+        character,
+    } = &notebook.acquaintance;
+    let forgetting = Forgetting::load(store, world, character, [*owner].into_iter().collect())
+        .await?
+        .asked_in(notebook.story.as_ref());
+    let cleared_at = forgetting.cleared_at(*owner, notebook.story_id());
+
+    // The epoch means that nothing was forgotten.
+    let unrecalled_until = forgetting.unrecalled_until(*owner);
+    Ok(cleared_at.max(unrecalled_until.filter(|until| *until != DateTime::UNIX_EPOCH)))
 }
 
 /// Replaces a character's summary of a person with their own text, and forgets no line.
@@ -67,39 +105,37 @@ async fn in_other_worlds(
         .collect())
 }
 
-/// Makes a character forget all that a person has said until now, in one world. `notes` become the person's notes.
-async fn forget_in_world(
+/// Marks the lines of one notebook as forgotten until now, and deletes what the person has written and pinned in it.
+async fn clear(
     parts: &MemoryParts,
     acquaintance: &Acquaintance,
-    notes: &str,
+    story: Option<ConversationId>,
 ) -> PortResult<()> {
-    let now = parts.clock().now();
-    change_memory(parts, acquaintance, |memory| PersonMemory {
-        notes: notes.to_owned(),
-        since: now,
-        through: now,
-        revision: memory.revision,
-        ..PersonMemory::default()
-    })
-    .await?;
-
-    // The marks that withhold answers are kept, so that those stay out of the talks that the person continues.
     let store = parts.store();
-    let keys: Vec<_> = store
-        .notebook_marks(
-            &acquaintance.world,
-            &acquaintance.character,
-            &[acquaintance.owner],
-        )
-        .await?
+    let mut marks = store.marks_of(acquaintance).await?;
+    marks.retain(|mark| mark.is_in_notebook(story) && !mark.is_clearing());
+
+    let (mut kept, removed) = without_own_words(marks);
+    kept.push(NotebookMark::clearing(story, parts.clock().now()));
+    store.change_notebook(acquaintance, &kept, &removed).await
+}
+
+/// The marks to store and the keys to remove, so that nothing of these marks is left but the lines that they hide. Those
+/// stay hidden, because a branch with a notebook of its own may have copies of them.
+pub(crate) fn without_own_words(marks: Vec<NotebookMark>) -> (Vec<NotebookMark>, Vec<LineKey>) {
+    let (hiding, others): (Vec<_>, Vec<_>) = marks.into_iter().partition(|mark| mark.hides_line);
+    let emptied = hiding
         .into_iter()
-        .filter(|(_, mark)| !mark.is_withholding())
-        .map(|(_, mark)| mark.key)
-        .collect();
-    if !keys.is_empty() {
-        store.change_notebook(acquaintance, &[], &keys).await?;
-    }
-    Ok(())
+        .filter(|mark| mark.text.is_some())
+        .map(|mark| NotebookMark {
+            text: None,
+            is_pinned: false,
+            ..mark
+        });
+    (
+        emptied.collect(),
+        others.iter().map(|mark| mark.key).collect(),
+    )
 }
 
 /// Applies `change` to the stored memory. If another writer has changed the memory meanwhile, it is read again.

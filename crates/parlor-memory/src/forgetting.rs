@@ -5,9 +5,9 @@
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::talk::TalkLine;
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::talks::withheld::WithheldReason;
-use parlor_model::{LineKey, LineOrigin, Slug};
+use parlor_model::{ConversationId, LineKey, LineOrigin, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::notebook::NotebookMark;
 use parlor_ports::store::PersonMemoryStore;
@@ -16,14 +16,25 @@ use uuid::Uuid;
 /// What one character has forgotten.
 #[derive(Default)]
 pub struct Forgetting {
-    /// For each person, the time up to which everything is forgotten.
-    forgotten_until: HashMap<Uuid, DateTime<Utc>>,
+    current: Option<AskedIn>,
+    /// When each person has had everything forgotten: in one talk, or in the common notebook.
+    cleared_at: HashMap<(Uuid, Option<ConversationId>), DateTime<Utc>>,
+    /// For each person, [`parlor_ports::memories::PersonMemory::since`].
+    unrecalled_until: HashMap<Uuid, DateTime<Utc>>,
     /// The lines that each person has removed from their notebook.
     removed_lines: HashSet<(Uuid, LineKey)>,
     /// The wordings of the answers that drew on a line that was taken back, by their time in microseconds.
     withheld: HashMap<i64, Vec<LineKey>>,
-    /// The people's notebook marks that have not themselves been forgotten, oldest first.
+    /// What the people have added, corrected, pinned or removed, oldest first.
     marks: Vec<(Uuid, NotebookMark)>,
+}
+
+/// The talk in which the character is asked.
+#[derive(Clone, Copy)]
+struct AskedIn {
+    talk: ConversationId,
+    /// Up to this time it was separate, so clearing the common notebook did not concern it.
+    apart_until: Option<DateTime<Utc>>,
 }
 
 impl Forgetting {
@@ -38,38 +49,83 @@ impl Forgetting {
             return Ok(Self::default());
         }
         let people: Vec<_> = people.into_iter().collect();
-        let (until, mut marks) = tokio::try_join!(
+        let (until, marks) = tokio::try_join!(
             store.forgotten_until(world, character, &people),
             store.notebook_marks(world, character, &people),
         )?;
 
-        // Marks that withhold an answer are set apart, by the time of that answer.
-        let mut withheld: HashMap<_, Vec<_>> = HashMap::default();
-        for (_, mark) in marks.extract_if(.., |(_, mark)| mark.is_withholding()) {
-            let at = mark.at.timestamp_micros();
-            withheld.entry(at).or_default().push(mark.key);
+        let mut forgetting = Self {
+            unrecalled_until: until.into_iter().collect(),
+            ..Self::default()
+        };
+        for (person, mark) in marks {
+            forgetting.add(person, mark);
         }
+        Ok(forgetting)
+    }
 
-        // Any other mark is void if the person has since made the character forget everything.
-        let until: HashMap<_, _> = until.into_iter().collect();
-        marks.retain(|(person, mark)| until.get(person).is_none_or(|until| mark.at > *until));
-        let hidden = marks
-            .iter()
-            .filter(|(_, mark)| mark.hides_line)
-            .map(|(person, mark)| (*person, mark.key))
-            .collect();
-        Ok(Self {
-            forgotten_until: until,
-            removed_lines: hidden,
-            withheld,
-            marks,
-        })
+    /// Like [`Self::load`], for a character who is asked in this talk.
+    pub async fn in_talk(
+        store: &dyn PersonMemoryStore,
+        talk: &Talk,
+        character: &Slug,
+        people: HashSet<Uuid>,
+    ) -> PortResult<Self> {
+        let forgetting = Self::load(store, &talk.world, character, people).await?;
+        Ok(forgetting.asked_in(Some(talk)))
+    }
+
+    pub(crate) fn asked_in(self, talk: Option<&Talk>) -> Self {
+        let current = talk.map(|talk| AskedIn {
+            talk: talk.id,
+            apart_until: if talk.state.options.is_separate {
+                Some(DateTime::<Utc>::MAX_UTC)
+            } else {
+                talk.state.options.rejoined_at
+            },
+        });
+        Self { current, ..self }
+    }
+
+    /// Marks must be added oldest first.
+    fn add(&mut self, person: Uuid, mark: NotebookMark) {
+        if mark.is_withholding() {
+            let at = mark.at.timestamp_micros();
+            self.withheld.entry(at).or_default().push(mark.key);
+        } else if mark.is_clearing() {
+            self.cleared_at.insert((person, mark.talk), mark.at);
+        } else {
+            if mark.hides_line {
+                self.removed_lines.insert((person, mark.key));
+            }
+            self.marks.push((person, mark));
+        }
+    }
+
+    /// When the person last had the character forget everything in this talk, or in the common notebook for `None`.
+    pub(crate) fn cleared_at(
+        &self,
+        person: Uuid,
+        talk: Option<ConversationId>,
+    ) -> Option<DateTime<Utc>> {
+        let apart_until = self
+            .current
+            .filter(|current| Some(current.talk) == talk)
+            .and_then(|current| current.apart_until);
+        let common = self.cleared_at.get(&(person, None)).copied();
+        let own = self.cleared_at.get(&(person, talk)).copied();
+        own.max(common.filter(|_| common > apart_until))
+    }
+
+    /// True if the person has had the character forget everything since this line was said, whoever said it.
+    pub fn has_cleared(&self, person: Option<Uuid>, talk: ConversationId, line: &TalkLine) -> bool {
+        Some(line.at) <= person.and_then(|person| self.cleared_at(person, Some(talk)))
     }
 
     /// Returns true if the person whom the line is by, to or about has made the character forget
     /// it.
-    pub fn covers(&self, line: &TalkLine) -> bool {
-        self.covers_origin(line, LineOrigin::of(line))
+    pub fn covers(&self, talk: ConversationId, line: &TalkLine) -> bool {
+        self.covers_origin(talk, line, LineOrigin::of(line))
     }
 
     /// Returns true if a line is excluded from every prompt, even in its own talk, because it was
@@ -82,14 +138,16 @@ impl Forgetting {
     /// the marks on the screen both follow from this.
     pub fn withholds(
         &self,
+        talk: ConversationId,
         line: &TalkLine,
         asker: Option<Uuid>,
         playthrough: &Playthrough,
     ) -> Option<WithheldReason> {
-        if playthrough.has_abandoned(line.at) {
+        if self.has_cleared(asker, talk, line) {
+            Some(WithheldReason::Cleared)
+        } else if playthrough.has_abandoned(line.at) {
             Some(WithheldReason::Rewound)
-        } else if line.account != asker && self.covers(line) {
-            // A person who has had everything forgotten still has their own lines in a talk that they continue.
+        } else if line.account != asker && self.covers(talk, line) {
             Some(WithheldReason::Forgotten)
         } else if line.changes.rejected {
             Some(WithheldReason::Filtered)
@@ -113,29 +171,40 @@ impl Forgetting {
             .is_some_and(|person| self.removed_lines.contains(&(person, key)))
     }
 
-    /// True if the line's current wording has a mark that withholds it. `key_of` selects the kind of mark.
+    /// True if the line's current wording has a mark that withholds it, and that is not lifted in the current talk.
+    /// `key_of` selects the kind of mark.
     fn is_withheld(&self, line: &TalkLine, key_of: fn(&TalkLine) -> LineKey) -> bool {
-        self.withheld
-            .get(&line.at.timestamp_micros())
-            .is_some_and(|keys| keys.contains(&key_of(line)))
+        let Some(keys) = self.withheld.get(&line.at.timestamp_micros()) else {
+            return false;
+        };
+        let key = key_of(line);
+        let is_lifted = self
+            .current
+            .is_some_and(|current| keys.contains(&key.lifted_in(current.talk)));
+        keys.contains(&key) && !is_lifted
     }
 
     /// Like [`Self::covers`], but checks the line that this one derives from.
-    pub(crate) fn covers_origin(&self, line: &TalkLine, origin: LineOrigin) -> bool {
+    pub(crate) fn covers_origin(
+        &self,
+        talk: ConversationId,
+        line: &TalkLine,
+        origin: LineOrigin,
+    ) -> bool {
         line.account.is_some_and(|person| {
-            origin.at <= self.forgotten_until(person)
+            Some(origin.at)
+                <= self
+                    .cleared_at(person, Some(talk))
+                    .max(self.unrecalled_until(person))
                 || self.removed_lines.contains(&(person, origin.key))
         })
     }
 
-    /// The time up to which the person has had everything forgotten, or the earliest possible time if they never have.
-    pub(crate) fn forgotten_until(&self, person: Uuid) -> DateTime<Utc> {
-        self.forgotten_until
-            .get(&person)
-            .copied()
-            .unwrap_or(DateTime::<Utc>::MIN_UTC)
+    pub(crate) fn unrecalled_until(&self, person: Uuid) -> Option<DateTime<Utc>> {
+        self.unrecalled_until.get(&person).copied()
     }
 
+    /// The person's marks in all their notebooks with the character.
     pub(crate) fn marks_of(&self, person: Uuid) -> impl DoubleEndedIterator<Item = &NotebookMark> {
         self.marks
             .iter()

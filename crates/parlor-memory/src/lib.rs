@@ -25,6 +25,7 @@ mod reach;
 mod recap;
 mod recap_plan;
 mod search;
+mod story_notebooks;
 mod summary;
 mod trace;
 pub mod turn;
@@ -32,13 +33,16 @@ mod withheld_lines;
 mod withholding;
 mod written;
 
-pub use self::erasing::{forget_person, replace_summary};
+pub use self::erasing::{forget_everything, forgotten_until, replace_summary};
 pub use self::forgetting::Forgetting;
 pub use self::import_cost::import_cost;
 pub use self::parts::MemoryParts;
+pub use self::story_notebooks::{
+    copy_notebooks, delete_notebooks, has_own_notebook, notebook_in, set_apart,
+};
 pub use self::trace::AnswerTrace;
 pub use self::withheld_lines::{return_to_notebooks, withheld_reasons};
-pub use self::withholding::{withhold, withhold_for_line};
+pub use self::withholding::{EchoLimit, withhold, withhold_for_line};
 
 use self::choice::{LinesInSight, MemoryChoice};
 use self::meaning::CueEmbedder;
@@ -53,8 +57,8 @@ use metrics::histogram;
 use parlor_model::talks::talk::{Privacy, TalkLine};
 use parlor_model::{ChatTask, HistoryMark, Name};
 use parlor_ports::PortResult;
-use parlor_ports::memories::{Acquaintance, PersonMemory};
-use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
+use parlor_ports::memories::PersonMemory;
+use parlor_ports::notebook::{Notebook, NotebookEntry, NotebookQuery};
 use parlor_ranking::recallable::is_recallable;
 use parlor_ranking::{Embedding, RecallCue};
 use parlor_runtime::WorldRuntime;
@@ -399,9 +403,10 @@ impl TalkMemory {
 /// What the character remembers when it is alone with the person.
 pub async fn notebook(
     parts: &MemoryParts,
-    acquaintance: &Acquaintance,
+    notebook: &Notebook,
     query: NotebookQuery,
 ) -> PortResult<Vec<NotebookEntry>> {
+    let acquaintance = &notebook.acquaintance;
     let Some(world) = parts.process.worlds().get(&acquaintance.world) else {
         return Ok(Vec::new());
     };
@@ -414,10 +419,10 @@ pub async fn notebook(
             .playthrough(&acquaintance.world, Some(acquaintance.owner), store);
     let search = MemorySearch {
         playthrough: Arc::new(playthrough.await?),
-        ..MemorySearch::for_notebook(world, acquaintance)
+        ..MemorySearch::for_notebook(world, notebook)
     };
-    // The notebook is read outside any talk.
-    let has_older_lines = false;
+    // No line is in a prompt already.
+    let has_older_lines = true;
     let sources = search.sources(parts, has_older_lines).await?;
     let reading =
         MemoryReading::load(store, search, store.memory(acquaintance).await?, &sources).await?;

@@ -20,11 +20,18 @@ pub(crate) fn entries(
     query: &NotebookQuery,
 ) -> Vec<NotebookEntry> {
     let indexes = reach.indexes();
+    let story = reach.reading.search.story_id();
     let notebook = NotebookReader {
         reach,
         past: Past::new(&indexes, reach),
         person,
-        marks: reach.reading.forgetting.marks_of(person).collect(),
+        // A pin goes with its line, also into a branch. The person's own words stay in their notebook.
+        marks: reach
+            .reading
+            .forgetting
+            .marks_of(person)
+            .filter(|mark| mark.text.is_none() || mark.is_in_notebook(story))
+            .collect(),
     };
     let mut entries = match query {
         NotebookQuery::Overview => notebook.overview(),

@@ -57,10 +57,10 @@ impl MemoryReading {
             OtherChats::load(store, &search),
         )?;
         Ok(Self {
+            forgetting: forgetting.asked_in(search.talk()),
             chats,
             search,
             memory,
-            forgetting,
         })
     }
 }
@@ -263,7 +263,7 @@ impl<'a> MemoryReach<'a> {
     }
 
     /// True if a recap may cover this line of the current talk, because the line would be in the history if there were
-    /// space for it. A person who has had everything forgotten gets no recap of what they said before.
+    /// space for it.
     pub(crate) fn may_be_in_recap(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
         let MemoryReading {
             search, forgetting, ..
@@ -272,9 +272,9 @@ impl<'a> MemoryReach<'a> {
             && line.passes_on.is_none()
             && self.is_known_here(current, line)
             && search.character_since.is_none_or(|since| since <= line.at)
-            && !forgetting.covers(line)
+            && !forgetting.covers(current.talk.id, line)
             && forgetting
-                .withholds(line, search.person, &search.playthrough)
+                .withholds(current.talk.id, line, search.person, &search.playthrough)
                 .is_none()
     }
 
@@ -290,9 +290,9 @@ impl<'a> MemoryReach<'a> {
         let MemoryReading {
             search, forgetting, ..
         } = self.reading;
-        let is_after_forgetting = search
-            .person
-            .is_some_and(|person| found.indexed.line.at > forgetting.forgotten_until(person));
+        let is_after_forgetting = search.person.is_some_and(|person| {
+            Some(found.indexed.line.at) > forgetting.unrecalled_until(person)
+        });
         is_after_forgetting && !self.related.contains(found.talk.id)
     }
 
@@ -353,9 +353,13 @@ impl RecallScope for MemoryReach<'_> {
             (SourceKind::Written, _) => return true,
             (_, Some(current)) => self.is_known_here(current, line),
             (SourceKind::Chats, None) => {
-                search.searches_chats()
-                    && !self.reading.chats.is_separate(found.talk.id)
-                    && self.may_cross_talks(found)
+                let is_searched = match &search.story {
+                    Some(story) => story.id == found.talk.id,
+                    None => {
+                        search.searches_chats() && !self.reading.chats.is_separate(found.talk.id)
+                    }
+                };
+                is_searched && self.may_cross_talks(found)
             }
             (SourceKind::Room(other), None) => {
                 self.is_known_from(other, line) && self.may_cross_talks(found)
@@ -365,20 +369,21 @@ impl RecallScope for MemoryReach<'_> {
 
         let has_forgotten_origin = || {
             let origin = found.indexed.origin;
-            origin.is_some_and(|origin| forgetting.covers_origin(line, origin))
+            origin.is_some_and(|origin| forgetting.covers_origin(found.talk.id, line, origin))
         };
         is_known
             && !search.playthrough.has_abandoned(line.at)
             && search.character_since.is_none_or(|since| since <= line.at)
-            && !forgetting.covers(line)
+            && !forgetting.has_cleared(search.person, found.talk.id, line)
+            && !forgetting.covers(found.talk.id, line)
             && !forgetting.hides_from_recall(line)
             && !has_forgotten_origin()
     }
 }
 
 impl SourceKind {
-    /// Classifies the index of a `room`, or that of the person's chats if there is no room. Returns `None` for a
-    /// separate room, and for one in which the character, or a person who is listening, has no seat.
+    /// Classifies the index of a `room`, or that of the person's chats if there is no room. Returns `None` for another
+    /// room that is separate, and for one in which the character, or a person who is listening, has no seat.
     fn of(search: &MemorySearch, room: Option<Arc<Talk>>) -> Option<Self> {
         let Some(room) = room else {
             return Some(Self::Chats);
@@ -391,7 +396,7 @@ impl SourceKind {
         {
             return Some(Self::Here);
         }
-        if room.state.options.is_separate {
+        if room.state.options.is_separate && search.story_id() != Some(room.id) {
             return None;
         }
 

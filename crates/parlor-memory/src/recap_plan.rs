@@ -5,7 +5,7 @@
 //! The one exception is a story that one person plays alone: there, a recap of the same lines before an edit serves if
 //! a new one isn't written in time.
 
-use super::reach::{MemoryReach, hearers};
+use super::reach::{MemoryReach, MemoryReading, hearers};
 use super::search::CurrentTalk;
 use super::summary::with_deeds;
 use crate::turn::TalkHistory;
@@ -225,7 +225,12 @@ fn coverable_lines<'a>(
 
     // The greeting is not a stored line. The speaker has heard it if they have heard the first one.
     let heard_first_line = first.line.order == 1 && first.line.audience.contains(&current.speaker);
-    if heard_first_line && let Some((seat, text)) = world.greeting_in(talk) {
+    let MemoryReading {
+        search, forgetting, ..
+    } = reach.reading;
+    let remembers_first_line =
+        heard_first_line && !forgetting.has_cleared(search.person, talk.id, &first.line);
+    if remembers_first_line && let Some((seat, text)) = world.greeting_in(talk) {
         let may_listeners_hear_it = talk.greeting_privacy(&current.audience).is_some();
         if may_listeners_hear_it {
             let options = &talk.state.options;

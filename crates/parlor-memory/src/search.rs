@@ -2,6 +2,7 @@
 
 use crate::parts::MemoryParts;
 use crate::past_cache::PastSource;
+use crate::story_notebooks::has_own_notebook;
 use crate::turn::{TalkHistory, TurnContext};
 use chrono::{DateTime, Utc};
 use parlor_crisis::CrisisHelp;
@@ -10,7 +11,8 @@ use parlor_model::talks::talk::{RoomCharacter, SeatNumber, Talk, TalkMember};
 use parlor_model::{ConversationId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
-use parlor_world::{PeopleMemory, World};
+use parlor_ports::notebook::Notebook;
+use parlor_world::World;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -33,6 +35,8 @@ pub(crate) struct MemorySearch {
     pub(crate) remembers_other_talks: bool,
     /// The talk in which the answer will be given. `None` when the search is for the notebook.
     pub(crate) current_talk: Option<CurrentTalk>,
+    /// The talk whose own notebook is read.
+    pub(crate) story: Option<Talk>,
 }
 
 /// The talk in which the character is about to speak.
@@ -76,8 +80,7 @@ impl MemorySearch {
     ) -> Self {
         let person = context.account_at(context.turn.asker);
         let listeners = context.listeners();
-        let remembers_other_talks = world.memory.people == PeopleMemory::Always
-            && context.talk.state.options.recalls_other_talks();
+        let remembers_other_talks = !has_own_notebook(world, context.talk);
 
         Self {
             world: world.clone(),
@@ -87,6 +90,7 @@ impl MemorySearch {
             playthrough: history.playthrough.clone(),
             remembers_other_talks: remembers_other_talks && person.is_some(),
             listeners,
+            story: None,
             current_talk: Some(CurrentTalk {
                 talk: context.talk.clone(),
                 speaker: context.turn.speaker,
@@ -99,7 +103,8 @@ impl MemorySearch {
         }
     }
 
-    pub(crate) fn for_notebook(world: Arc<World>, acquaintance: &Acquaintance) -> Self {
+    pub(crate) fn for_notebook(world: Arc<World>, notebook: &Notebook) -> Self {
+        let acquaintance = &notebook.acquaintance;
         Self {
             character: acquaintance.character.clone(),
             character_since: world
@@ -109,9 +114,27 @@ impl MemorySearch {
             person: Some(acquaintance.owner),
             playthrough: Arc::default(),
             listeners: vec![acquaintance.owner],
-            remembers_other_talks: true,
+            remembers_other_talks: notebook.story.is_none(),
             current_talk: None,
+            story: notebook.story.clone(),
         }
+    }
+
+    /// The talk that is answered, or whose own notebook is read.
+    pub(crate) fn talk(&self) -> Option<&Talk> {
+        let current = self.current_talk.as_ref().map(|current| &current.talk);
+        current.or(self.story.as_ref())
+    }
+
+    /// The id of that talk, if it has a notebook of its own.
+    pub(crate) fn story_id(&self) -> Option<ConversationId> {
+        let story = self.talk().filter(|_| !self.remembers_other_talks);
+        story.map(|story| story.id)
+    }
+
+    /// True if no other person listens than the one who asks.
+    pub(crate) fn is_alone_with_person(&self) -> bool {
+        self.listeners == self.person.as_slice()
     }
 
     pub(crate) fn acquaintance(&self) -> Option<Acquaintance> {
@@ -134,7 +157,7 @@ impl MemorySearch {
 
     /// True if the character may draw on all that the person has confided elsewhere, because no other person listens.
     pub(crate) fn has_confidences(&self) -> bool {
-        self.remembers_other_talks && self.listeners == self.person.as_slice()
+        self.remembers_other_talks && self.is_alone_with_person()
     }
 
     /// Returns true if the person's other chats are searched. They are not for a person's own
@@ -170,11 +193,7 @@ impl MemorySearch {
         parts: &MemoryParts,
         has_older_lines: bool,
     ) -> PortResult<Option<PastSource>> {
-        let chat = self
-            .current_talk
-            .as_ref()
-            .map(|current| &current.talk)
-            .filter(|talk| talk.is_chat());
+        let chat = self.talk().filter(|talk| talk.is_chat());
         let is_needed = self.searches_chats() || (chat.is_some() && has_older_lines);
         if !is_needed {
             return Ok(None);
@@ -204,7 +223,7 @@ impl MemorySearch {
             }
             _ => Vec::new(),
         };
-        let current = self.current_talk.as_ref().map(|current| &current.talk);
+        let current = self.talk();
         // The current room is always searched, even if it is not among the shared ones.
         if let Some(current) = current
             && !current.is_chat()

@@ -39,6 +39,8 @@ pub struct TalkHistory {
     pub unread: u32,
     /// True if `lines` begin where the talk does, after its greeting.
     pub is_whole: bool,
+    /// True if the asker has had the character forget the talk's first line, and so its greeting.
+    pub is_beginning_forgotten: bool,
     /// True if lines that were said aloud are left out, because a listener must not learn them.
     pub omits_private_lines: bool,
     /// True if the prompt is only shown to somebody, so that no model must be asked to summarize for it.
@@ -52,7 +54,7 @@ pub struct TalkHistory {
 impl TalkHistory {
     /// How private the greeting makes the answer, or `None` if no greeting comes before these lines.
     pub fn greeting_privacy(&self, context: &TurnContext<'_>) -> Option<Privacy> {
-        if !self.is_whole {
+        if !self.is_whole || self.is_beginning_forgotten {
             return None;
         }
         context.talk.greeting_privacy(&context.audience)

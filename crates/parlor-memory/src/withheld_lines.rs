@@ -48,7 +48,7 @@ pub async fn withheld_reasons(
             .iter()
             .filter_map(|member| member.account)
             .collect();
-        let forgetting = Forgetting::load(store, &talk.world, &character.slug, people).await?;
+        let forgetting = Forgetting::in_talk(store, talk, &character.slug, people).await?;
         // A script never brings up what a person missed, so sharing would change nothing for it.
         let has_model = runtime.as_ref().is_some_and(|runtime| {
             character_at(runtime, talk, member)
@@ -60,7 +60,7 @@ pub async fn withheld_reasons(
             if reason.is_none() && was_heard {
                 let is_private = has_model && hearers.is_withheld_until_shared(line);
                 *reason = forgetting
-                    .withholds(line, Some(reader), &playthrough)
+                    .withholds(talk.id, line, Some(reader), &playthrough)
                     .or(is_private.then_some(WithheldReason::Private));
             }
         }
@@ -80,12 +80,10 @@ pub async fn return_to_notebooks(
         .iter()
         .filter(|acquaintance| acquaintance.owner == person)
     {
-        let marks = store
-            .notebook_marks(&acquaintance.world, &acquaintance.character, &[person])
-            .await?;
-        let Some((_, mut mark)) = marks
+        let marks = store.marks_of(acquaintance).await?;
+        let Some(mut mark) = marks
             .into_iter()
-            .find(|(_, mark)| mark.key == key && mark.hides_line)
+            .find(|mark| mark.key == key && mark.hides_line)
         else {
             continue;
         };

@@ -9,11 +9,11 @@ use crate::forgetting::Forgetting;
 use crate::parts::MemoryParts;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
-use parlor_model::Slug;
-use parlor_model::talks::talk::{Talk, TalkLine};
+use parlor_model::talks::talk::{Talk, TalkLine, TalkOptions};
+use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::notebook::NotebookMark;
+use parlor_ports::notebook::{Notebook, NotebookMark};
 use parlor_ports::past_lines::LineRange;
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ranking::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
@@ -21,19 +21,32 @@ use parlor_world::{Character, PeopleMemory, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-/// Withholds the answers that drew on a line whose text is replaced by `replacement`, or deleted if that is empty.
+/// The talks whose answers are left alone although they repeat what is taken back.
+#[derive(Debug, Clone, Copy)]
+pub enum EchoLimit<'a> {
+    None,
+    /// These branches keep the line as it was.
+    KeptIn(&'a [ConversationId]),
+    /// The words are an entry of this notebook, and so concern only its talks and the copies of their lines.
+    Notebook(&'a Notebook),
+}
+
+/// Withholds the answers that drew on a line whose text is replaced by `replacement`, or deleted if that is empty. The
+/// branches `kept_in` keep the line, and so the answers to it.
 pub async fn withhold_for_line(
     parts: &MemoryParts,
     talk: &Talk,
     line: &TalkLine,
     replacement: &str,
+    kept_in: &[ConversationId],
 ) -> PortResult<()> {
+    let limit = EchoLimit::KeptIn(kept_in);
     let taken_back = TakenBack::Lines(vec![TakenBackLine::of(line, replacement)]);
     for acquaintance in Acquaintance::all_in(talk) {
         // A model also draws on what was said aloud while a person was away, when it answers them later.
         let seat = talk.person(acquaintance.owner).map(|person| person.seat);
         if seat.is_some_and(|seat| !line.whisper || line.audience.contains(&seat)) {
-            withhold(parts, &acquaintance, taken_back.clone(), Some(talk)).await?;
+            withhold(parts, &acquaintance, taken_back.clone(), Some(talk), limit).await?;
         }
     }
     Ok(())
@@ -49,6 +62,7 @@ pub async fn withhold(
     acquaintance: &Acquaintance,
     taken_back: TakenBack,
     said_in: Option<&Talk>,
+    limit: EchoLimit<'_>,
 ) -> PortResult<()> {
     let store = &**parts.store();
     if let (TakenBack::Talk(_), Some(talk)) = (&taken_back, said_in)
@@ -58,7 +72,7 @@ pub async fn withhold(
     }
 
     let world = parts.process.worlds().get(&acquaintance.world);
-    let marking = EchoMarking::of(world.as_deref(), acquaintance, &taken_back, said_in);
+    let marking = EchoMarking::of(world.as_deref(), acquaintance, &taken_back, said_in, limit);
     let (answers, lines) =
         echoing_answers(parts, world.clone(), acquaintance, taken_back, said_in).await?;
     let mut hearers = marking.store_marks(store, acquaintance, answers).await?;
@@ -96,6 +110,7 @@ struct EchoMarking<'a> {
     is_of_talk: bool,
     /// True if what is taken back is the person's own fiction: lines of a solo story, or their persona.
     is_own_fiction: bool,
+    limit: EchoLimit<'a>,
 }
 
 impl<'a> EchoMarking<'a> {
@@ -104,9 +119,11 @@ impl<'a> EchoMarking<'a> {
         acquaintance: &Acquaintance,
         taken_back: &TakenBack,
         said_in: Option<&Talk>,
+        limit: EchoLimit<'a>,
     ) -> Self {
         Self {
             world,
+            limit,
             is_of_talk: matches!(taken_back, TakenBack::Talk(_)),
             is_own_fiction: match taken_back {
                 TakenBack::Lines(_) => is_solo_story(world, said_in),
@@ -123,9 +140,6 @@ impl<'a> EchoMarking<'a> {
         acquaintance: &Acquaintance,
         answers: Vec<EchoingAnswer>,
     ) -> PortResult<Vec<Slug>> {
-        let recalls_other_talks = self
-            .world
-            .is_none_or(|world| world.memory.people == PeopleMemory::Always);
         let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
         for answer in answers {
             by_talk.entry(answer.talk).or_default().push(answer);
@@ -133,6 +147,8 @@ impl<'a> EchoMarking<'a> {
 
         // A line and its copies share one mark.
         let mut by_key = HashMap::new();
+        let mut to_lift = Vec::new();
+        let mut no_longer_lifted = Vec::new();
         let mut hearers = HashSet::new();
         for (talk_id, mut answers) in by_talk {
             let talk = store.talk(talk_id, None).await?;
@@ -146,8 +162,7 @@ impl<'a> EchoMarking<'a> {
             let note = GivenWords::of([options.note.as_str()]);
             answers.retain(|answer| {
                 // An answer is spared if it can't have seen the words, or if the talk's note accounts for them.
-                let could_see_words =
-                    answer.shares_talk || (recalls_other_talks && !options.is_blank);
+                let could_see_words = answer.shares_talk || self.reaches(talk_id, &options);
                 could_see_words && !note.explain(answer)
             });
             for EchoingAnswer { line, .. } in &answers {
@@ -156,6 +171,12 @@ impl<'a> EchoMarking<'a> {
                 } else {
                     NotebookMark::withholding(line)
                 };
+                if matches!(self.limit, EchoLimit::KeptIn(branches) if branches.contains(&talk_id))
+                {
+                    to_lift.push((talk_id, mark));
+                    continue;
+                }
+                no_longer_lifted.push(mark.key.lifted_in(talk_id));
                 by_key.insert(mark.key, mark);
                 let audience = members
                     .iter()
@@ -167,11 +188,52 @@ impl<'a> EchoMarking<'a> {
         }
 
         if !by_key.is_empty() {
-            let marks: Vec<_> = by_key.into_values().collect();
-            store.change_notebook(acquaintance, &marks, &[]).await?;
+            to_lift.retain(|(_, mark)| by_key.contains_key(&mark.key));
+            let mut marks = lifting_marks(store, acquaintance, to_lift).await?;
+            marks.extend(by_key.into_values());
+            store
+                .change_notebook(acquaintance, &marks, &no_longer_lifted)
+                .await?;
         }
         Ok(hearers.into_iter().collect())
     }
+
+    /// True if the words may have been recalled in a talk that has no copy of them.
+    fn reaches(&self, talk: ConversationId, options: &TalkOptions) -> bool {
+        let is_lasting = self
+            .world
+            .is_none_or(|world| world.memory.people == PeopleMemory::Always);
+        match self.limit {
+            EchoLimit::Notebook(notebook) if notebook.story_id() == Some(talk) => true,
+            EchoLimit::Notebook(notebook) => {
+                is_lasting && !notebook.is_apart() && options.recalls_other_talks()
+            }
+            // A talk that is separate now may not always have been.
+            EchoLimit::None | EchoLimit::KeptIn(_) => is_lasting && !options.is_blank,
+        }
+    }
+}
+
+/// The marks that lift these marks, each in the branch that it comes with. A mark that is stored already has another
+/// cause, and is not lifted.
+async fn lifting_marks(
+    store: &dyn PersonMemoryStore,
+    acquaintance: &Acquaintance,
+    marks: Vec<(ConversationId, NotebookMark)>,
+) -> PortResult<Vec<NotebookMark>> {
+    if marks.is_empty() {
+        return Ok(Vec::new());
+    }
+    let stored = store.marks_of(acquaintance).await?;
+    let stored: HashSet<_> = stored.iter().map(|mark| mark.key).collect();
+    Ok(marks
+        .into_iter()
+        .filter(|(_, mark)| !stored.contains(&mark.key))
+        .map(|(branch, mark)| NotebookMark {
+            key: mark.key.lifted_in(branch),
+            ..mark
+        })
+        .collect())
 }
 
 fn is_solo_story(world: Option<&World>, talk: Option<&Talk>) -> bool {
@@ -235,8 +297,9 @@ async fn echoing_answers(
     let snapshots = snapshots(&sources).await;
     drop(sources);
     let people = people_in(&snapshots).chain([acquaintance.owner]).collect();
-    let forgetting =
-        Forgetting::load(store, &acquaintance.world, &acquaintance.character, people).await?;
+    let forgetting = Forgetting::load(store, &acquaintance.world, &acquaintance.character, people)
+        .await?
+        .asked_in(said_in);
 
     parts
         .past

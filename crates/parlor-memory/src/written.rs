@@ -19,7 +19,7 @@ pub(crate) fn written_index(
     related: &RelatedTalks,
 ) -> LineIndex {
     let mut index = LineIndex::default();
-    if !search.has_confidences() {
+    if !search.is_alone_with_person() {
         return index;
     }
     let Some(person) = search.person else {
@@ -30,7 +30,7 @@ pub(crate) fn written_index(
     let notes = memory
         .notes
         .lines()
-        .filter(|note| !note.trim().is_empty())
+        .filter(|note| search.remembers_other_talks && !note.trim().is_empty())
         .map(|note| {
             (
                 LineKey(Uuid::new_v5(&person, note.as_bytes())),
@@ -41,6 +41,7 @@ pub(crate) fn written_index(
 
     let marks = forgetting
         .marks_of(person)
+        .filter(|mark| mark.is_in_notebook(search.story_id()))
         .filter(|mark| mark.talk.is_none_or(|talk| !related.contains(talk)))
         .filter_map(|mark| Some((mark.key, mark.at, mark.text.as_deref()?)));
 

@@ -54,7 +54,8 @@ impl From<&Session> for Acquaintance {
 pub struct PersonMemory {
     /// Notes that the person wrote, which replace everything remembered before.
     pub notes: String,
-    /// When they wrote them; everything said until then is forgotten.
+    /// Nothing that was said until then is recalled or summarized, but a talk keeps its own latest lines. This is how
+    /// formats before 37 stored that a character was told to forget everything.
     pub since: DateTime<Utc>,
     /// A model's summary of the lines since then.
     pub summary: String,

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::talks::memory_source::MemorySource;
-use parlor_model::talks::talk::TalkLine;
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, LineKey, MessageId, Slug};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -14,12 +14,43 @@ use uuid::Uuid;
 /// For how many of a talk's answers the store keeps the list of recalled lines.
 pub const RECALLS_KEPT: u32 = 100;
 
+/// What one character remembers of a person: from all the talks that recall each other, or from one that recalls no other.
+#[derive(Debug, Clone)]
+pub struct Notebook {
+    pub acquaintance: Acquaintance,
+    /// The talk whose own notebook this is. `None` for the common one.
+    pub story: Option<Talk>,
+}
+
+impl From<Acquaintance> for Notebook {
+    fn from(acquaintance: Acquaintance) -> Self {
+        Self {
+            acquaintance,
+            story: None,
+        }
+    }
+}
+
+impl Notebook {
+    pub fn story_id(&self) -> Option<ConversationId> {
+        self.story.as_ref().map(|story| story.id)
+    }
+
+    /// True if nothing in it reaches the common notebook. What is said in a blank talk does.
+    pub fn is_apart(&self) -> bool {
+        self.story
+            .as_ref()
+            .is_some_and(|story| story.state.options.is_separate)
+    }
+}
+
 /// A person's change to one notebook entry. It never holds a line's text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotebookMark {
     /// The line's key, or a new key for an entry that the person added.
     pub key: LineKey,
-    /// Where the line was said; `None` for what the person added, and for a withheld answer.
+    /// Where the line was said, or the talk to whose own notebook the person added the entry. `None` for what they
+    /// added to the common notebook, and for a withheld answer.
     pub talk: Option<ConversationId>,
     pub at: DateTime<Utc>,
     /// The person's own words.
@@ -27,9 +58,38 @@ pub struct NotebookMark {
     /// The line is no longer recalled: it is deleted from the notebook, or `text` takes its place.
     pub hides_line: bool,
     pub is_pinned: bool,
+    /// True if `talk` is kept apart, so that the mark is no part of the common notebook.
+    #[serde(default)]
+    pub is_apart: bool,
 }
 
 impl NotebookMark {
+    /// Makes the character forget all that was said up to `at`: in one talk, or in those of the common notebook. The key
+    /// is the talk's id, or nil.
+    pub fn clearing(talk: Option<ConversationId>, at: DateTime<Utc>) -> Self {
+        Self {
+            key: LineKey(talk.map_or(Uuid::nil(), |talk| talk.0)),
+            talk,
+            at,
+            text: None,
+            hides_line: false,
+            is_pinned: false,
+            is_apart: false,
+        }
+    }
+
+    pub fn is_clearing(&self) -> bool {
+        !self.hides_line && !self.is_pinned && self.text.is_none()
+    }
+
+    /// True if it belongs to the own notebook of `story`, or to the common one if that is `None`.
+    pub fn is_in_notebook(&self, story: Option<ConversationId>) -> bool {
+        match story {
+            Some(_) => self.talk == story,
+            None => !self.is_apart,
+        }
+    }
+
     /// Keeps an answer out of prompts, because it drew on a line that was taken back. A new version of the answer is not
     /// affected. The notebook doesn't show such a mark.
     pub fn withholding(answer: &TalkLine) -> Self {
@@ -40,6 +100,7 @@ impl NotebookMark {
             text: None,
             hides_line: true,
             is_pinned: false,
+            is_apart: false,
         }
     }
 
@@ -62,7 +123,7 @@ impl NotebookMark {
             text: self.text.clone()?,
             source: MemorySource::Notebook,
             at: self.at,
-            talk: self.talk,
+            talk: self.talk.filter(|_| self.hides_line),
             is_pinned: self.is_pinned,
             is_by_person: true,
             is_editable: true,
@@ -109,6 +170,14 @@ pub trait Notebooks: Send + Sync {
         character: &Slug,
         people: &[Uuid],
     ) -> PortResult<Vec<(Uuid, NotebookMark)>>;
+
+    /// The marks in a person's notebooks with a character, oldest first.
+    async fn marks_of(&self, of: &Acquaintance) -> PortResult<Vec<NotebookMark>> {
+        let marks = self
+            .notebook_marks(&of.world, &of.character, &[of.owner])
+            .await?;
+        Ok(marks.into_iter().map(|(_, mark)| mark).collect())
+    }
 
     /// Stores the marks in `keep` and deletes those in `remove`, in one transaction, and erases the text that they
     /// had. If one in `keep` hides a line, the summary is voided as for a line that is taken back.

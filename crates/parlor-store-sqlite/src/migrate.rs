@@ -64,6 +64,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0062_key_generations"),
     migration!("0063_corrected_summaries"),
     migration!("0064_moving_in"),
+    migration!("0065_story_notebooks"),
 ];
 
 /// Runs on a new database, in which nothing has been deleted yet, to drop the erasures that migrations request.

@@ -128,7 +128,7 @@ line_shape! {
         #[serde(skip_serializing_if = "Option::is_none")]
         from: [Option<String>],
         /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
-        /// `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
+        /// `cleared`, `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[schema(value_type = Option<crate::word_sets::WithheldReasonName>)]
@@ -170,7 +170,7 @@ line_shape! {
         #[serde(skip_serializing_if = "Option::is_none")]
         origin: [Option<Uuid>],
         /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
-        /// `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
+        /// `cleared`, `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[schema(value_type = Option<crate::word_sets::WithheldReasonName>)]

@@ -8,7 +8,8 @@ pub const BRANCH_BYTES_PER_LINE: u32 = 200;
 /// How many ancestors a branch remembers; the nearest are kept.
 const ANCESTORS_MAX: usize = 32;
 
-/// Whether taking back a line's text also takes it from the line's copies in branches.
+/// Whether taking back a line's text also takes it from the line's copies in the editor's own branches. The copies in
+/// other people's branches always follow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum EditScope {
     WithBranches,

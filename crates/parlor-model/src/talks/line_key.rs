@@ -1,6 +1,6 @@
 //! How memory refers to a line.
 
-use crate::id::MessageId;
+use crate::id::{ConversationId, MessageId};
 use crate::talks::talk::TalkLine;
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
@@ -27,6 +27,12 @@ impl LineKey {
     /// Like [`Self::of_wording`], for a mark that applies only to recall.
     pub fn of_recalled_wording(line: &TalkLine) -> Self {
         Self(Uuid::new_v5(&Self::of_wording(line).0, b"recall"))
+    }
+
+    /// The key of a mark that lifts the mark with this key in one talk.
+    #[must_use]
+    pub fn lifted_in(self, talk: ConversationId) -> Self {
+        Self(Uuid::new_v5(&self.0, talk.0.as_bytes()))
     }
 
     /// The id of the line that has this key and was said at `at`.

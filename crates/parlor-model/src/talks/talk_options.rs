@@ -67,6 +67,9 @@ pub struct TalkOptions {
     /// True if it recalls no other talk, and is recalled in none.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_separate: bool,
+    /// When it last stopped being separate. What a character was told to forget before then is not about this talk.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rejoined_at: Option<DateTime<Utc>>,
     /// True if those who join may learn what was said while the owner was alone.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub shares_story: bool,
@@ -169,6 +172,7 @@ impl TalkOptions {
         }
         self.is_story = change.is_story.or(self.is_story);
         self.is_separate = change.is_separate.unwrap_or(self.is_separate);
+        self.rejoined_at = change.rejoined_at.or(self.rejoined_at);
         if let Some(dates) = &change.dates {
             self.dates.clone_from(dates);
         }
@@ -216,6 +220,9 @@ pub struct TalkChange {
     pub is_story: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_separate: Option<bool>,
+    /// Set along with `is_separate`, if that ends the talk's separation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rejoined_at: Option<DateTime<Utc>>,
     /// The story's date as the person wrote it. An empty one goes back to the world's.
     #[serde(skip)]
     pub date: Option<String>,

@@ -13,6 +13,8 @@ pub enum WithheldReason {
     Hidden,
     /// The content filter of the model's provider has rejected it. Its author can restore or edit it.
     Filtered,
+    /// The reader has had the character forget everything since it was said.
+    Cleared,
     /// Another person has had the character forget it.
     Forgotten,
     /// The reader has loaded a save from before it was said.

@@ -53,6 +53,16 @@ statements! {
         AND NOT EXISTS (SELECT 1 FROM memories WHERE owner = $2 AND world = m.world AND character = m.character)";
     MOVE_MARKS = "UPDATE notebook_marks AS m SET owner = $2 WHERE owner = $1 AND NOT EXISTS (
         SELECT 1 FROM notebook_marks WHERE owner = $2 AND world = m.world AND character = m.character AND key = m.key)";
+    /// What the guest has had forgotten in the common notebook must not reach the talks of the account. So each of the
+    /// guest's talks that is not separate gets a mark of its own, and the common one, whose key is $2, is deleted.
+    CLEAR_EACH_TALK = "INSERT INTO notebook_marks AS n (owner, world, character, key, talk, at, hides_line, is_pinned)
+        SELECT m.owner, m.world, m.character, t.id, t.id, m.at, false, false FROM notebook_marks m, (
+            SELECT id, world FROM sessions
+            WHERE owner = $1 AND ({(options ->> 'is_separate')::boolean|options ->> 'is_separate'}) IS NOT TRUE
+            UNION ALL SELECT r.id, r.world FROM rooms r WHERE", ROOMS_OF_PERSON, "AND r.state -> 'options' ->> 'is_separate' IS NULL
+        ) t WHERE m.owner = $1 AND m.key = $2 AND t.world = m.world
+        ON CONFLICT (owner, world, character, key) DO UPDATE SET at = greatest(n.at, excluded.at)";
+    DROP_COMMON_CLEARING = "DELETE FROM notebook_marks WHERE owner = $1 AND key = $2";
     MOVE_PLAYTHROUGHS = "UPDATE playthroughs AS p SET owner = $2 WHERE owner = $1
         AND NOT EXISTS (SELECT 1 FROM playthroughs WHERE owner = $2 AND world = p.world)";
     MOVE_SAVES = "UPDATE saves AS s SET owner = $2 WHERE owner = $1
@@ -201,6 +211,11 @@ impl Guests for dyn Database {
             if tx.run(query!(LOCK, guest)).await == 0 {
                 return Ok(());
             }
+            let common_key = uuid::Uuid::nil();
+            tx.run(query!(CLEAR_EACH_TALK, guest, common_key)).await;
+            tx.run(query!(DROP_COMMON_CLEARING, guest, common_key))
+                .await;
+
             tx.run(query!(MOVE_ROOMS, guest, account_id)).await;
             rooms::merge_seats(&tx, guest.0, account_id).await?;
             tx.run(move_sessions).await;

@@ -16,18 +16,19 @@ use parlor_ports::notebook::{AnswerRecall, NotebookMark, Notebooks, RECALLS_KEPT
 use uuid::Uuid;
 
 decode_fields! {
-    NotebookMark: key, talk, at, text, hides_line, is_pinned;
+    NotebookMark: key, talk, at, text, hides_line, is_pinned, is_apart;
 }
 
 statements! {
-    MARKS = "SELECT owner, key, talk, at, text, hides_line, is_pinned FROM notebook_marks
+    MARKS = "SELECT owner, key, talk, at, text, hides_line, is_pinned, is_apart FROM notebook_marks
         WHERE owner = ANY ($1) AND world = $2 AND character = $3 ORDER BY at, key";
-    KEEP_MARKS = "INSERT INTO notebook_marks (owner, world, character, key, talk, at, text, hides_line, is_pinned)
+    KEEP_MARKS = "INSERT INTO notebook_marks (owner, world, character, key, talk, at, text, hides_line, is_pinned, is_apart)
         SELECT a.id, $2, $3, m.*
-        FROM accounts a, unnest($4, $5, $6, $7, $8, $9) AS m (key, talk, at, text, hides_line, is_pinned)
+        FROM accounts a, unnest($4, $5, $6, $7, $8, $9, $10) AS m (key, talk, at, text, hides_line, is_pinned, is_apart)
         WHERE a.id = $1 FOR KEY SHARE OF a
         ON CONFLICT (owner, world, character, key) DO UPDATE SET talk = excluded.talk, at = excluded.at,
-            text = excluded.text, hides_line = excluded.hides_line, is_pinned = excluded.is_pinned";
+            text = excluded.text, hides_line = excluded.hides_line, is_pinned = excluded.is_pinned,
+            is_apart = excluded.is_apart";
     REMOVE_MARKS = "DELETE FROM notebook_marks WHERE owner = $1 AND world = $2 AND character = $3 AND key = ANY ($4)";
 
     KEEP_RECALL = "INSERT INTO answer_recalls (talk, answer, owner, world, character, at, keys)
@@ -144,6 +145,7 @@ pub(super) fn save_marks(acquaintance: &Acquaintance, marks: &[NotebookMark]) ->
         each(marks.iter().map(|mark| mark.at)),
         each(marks.iter().map(|mark| &mark.text)),
         each(marks.iter().map(|mark| mark.hides_line)),
-        each(marks.iter().map(|mark| mark.is_pinned))
+        each(marks.iter().map(|mark| mark.is_pinned)),
+        each(marks.iter().map(|mark| mark.is_apart))
     )
 }

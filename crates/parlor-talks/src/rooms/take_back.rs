@@ -38,7 +38,7 @@ impl RoomHost {
         // Keep only the copies that follow the edit, which are those in branches of this room.
         copies.retain(|(holder, copy)| {
             let is_same = copy.at == line.at && copy.account == line.account;
-            scope == EditScope::WithBranches
+            (scope == EditScope::WithBranches || holder.owner != account)
                 && is_same
                 && lineage.is_source_of(&holder.lineage(), line.at)
         });

@@ -8,7 +8,6 @@ use parlor_model::talks::talk_options::is_unprintable;
 use parlor_model::{AccountId, ConversationId, MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ports::recaps::RecapPoint;
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
@@ -78,9 +77,17 @@ impl Talks {
             .as_ref()
             .and_then(|world| world.chosen_greeter(&current));
         let last_line_at = (current.state.lines > 0).then_some(current.updated_at);
-        let change = change
+        let mut change = change
             .checked(greeter)?
             .with_checked_date(&current.state.options.dates, last_line_at)?;
+
+        if let Some(is_separate) = change.is_separate
+            && is_separate != current.state.options.is_separate
+            && current.owner == account
+        {
+            parlor_memory::set_apart(&**self.parts.store(), &current, is_separate).await?;
+            change.rejoined_at = (!is_separate).then(|| self.parts.clock().now());
+        }
 
         // Setting whether a talk with lines is separate can change what characters remember, so their summaries are
         // voided below.
@@ -154,10 +161,12 @@ impl Talks {
 
     /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
     pub async fn delete(&self, account: Uuid, talk: TalkRef) -> TalkResult<()> {
-        if let Some(found) = self.load(talk).await?
-            && found.owner == account
-        {
-            self.withhold_answers_to_talk(&found).await?;
+        let found = self
+            .load(talk)
+            .await?
+            .filter(|found| found.owner == account);
+        if let Some(found) = &found {
+            self.withhold_answers_to_talk(found).await?;
         }
 
         let kind = self.kind_of(talk).await?;
@@ -166,9 +175,12 @@ impl Talks {
                 talks.port(kind)?.delete(account, talk.id).await
             })
             .await;
-        match result {
-            Err(TalkError::UnknownSession(_)) => Err(talk.unknown_error()),
-            deleted => deleted,
+        match (result, found) {
+            (Ok(()), Some(deleted)) => {
+                Ok(parlor_memory::delete_notebooks(&**self.parts.store(), &deleted).await?)
+            }
+            (Err(TalkError::UnknownSession(_)), _) => Err(talk.unknown_error()),
+            (result, _) => result,
         }
     }
 
@@ -230,28 +242,5 @@ impl Talks {
             ..summary.point
         };
         Ok(self.store.correct_recap(point, text).await?)
-    }
-
-    /// What a character remembers of a person when the two are alone, from all their talks.
-    pub async fn notebook(
-        &self,
-        acquaintance: &Acquaintance,
-        query: NotebookQuery,
-    ) -> TalkResult<Vec<NotebookEntry>> {
-        Ok(parlor_memory::notebook(&self.parts.memory, acquaintance, query).await?)
-    }
-
-    /// Makes a character forget a person in every world, and remember only `notes`.
-    pub async fn forget(&self, acquaintance: &Acquaintance, notes: &str) -> TalkResult<()> {
-        Ok(parlor_memory::forget_person(&self.parts.memory, acquaintance, notes).await?)
-    }
-
-    /// Replaces a character's summary of a person with their own text.
-    pub async fn replace_summary(
-        &self,
-        acquaintance: &Acquaintance,
-        notes: &str,
-    ) -> TalkResult<()> {
-        Ok(parlor_memory::replace_summary(&self.parts.memory, acquaintance, notes).await?)
     }
 }

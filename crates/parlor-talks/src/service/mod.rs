@@ -16,6 +16,7 @@ mod imported_lines;
 mod leads;
 mod list;
 mod members;
+mod notebooks;
 mod personas;
 mod planner;
 mod player_rights;

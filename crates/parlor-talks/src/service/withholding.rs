@@ -2,10 +2,12 @@
 //! calls comes before the deletion, because it needs the words.
 
 use crate::Talks;
+use parlor_memory::EchoLimit;
 use parlor_model::ConversationId;
 use parlor_model::talks::persona::Persona;
 use parlor_model::talks::talk::Talk;
 use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::Notebook;
 use parlor_ranking::{TakenBack, TakenBackLine};
 use parlor_services::talk::error::TalkResult;
 use std::collections::{HashMap, HashSet};
@@ -16,9 +18,10 @@ impl Talks {
     /// said.
     pub async fn withhold_answers_to_entries(
         &self,
-        acquaintance: &Acquaintance,
+        notebook: &Notebook,
         entries: Vec<(Option<ConversationId>, TakenBackLine)>,
     ) -> TalkResult<()> {
+        let acquaintance = &notebook.acquaintance;
         // First come the other people whom the same character has met in those rooms.
         let talks: HashSet<_> = entries.iter().filter_map(|(talk, _)| *talk).collect();
         for talk in talks {
@@ -37,9 +40,9 @@ impl Talks {
         if entries.is_empty() {
             return Ok(());
         }
-        let lines = entries.into_iter().map(|(_, line)| line).collect();
-        self.withhold(acquaintance, TakenBack::Lines(lines), None)
-            .await
+        let lines = TakenBack::Lines(entries.into_iter().map(|(_, line)| line).collect());
+        let limit = EchoLimit::Notebook(notebook);
+        Ok(parlor_memory::withhold(&self.parts.memory, acquaintance, lines, None, limit).await?)
     }
 
     pub(crate) async fn withhold_answers_to_talk(&self, talk: &Talk) -> TalkResult<()> {
@@ -121,6 +124,10 @@ impl Talks {
         taken_back: TakenBack,
         talk: Option<&Talk>,
     ) -> TalkResult<()> {
-        Ok(parlor_memory::withhold(&self.parts.memory, acquaintance, taken_back, talk).await?)
+        let memory = &self.parts.memory;
+        Ok(
+            parlor_memory::withhold(memory, acquaintance, taken_back, talk, EchoLimit::None)
+                .await?,
+        )
     }
 }

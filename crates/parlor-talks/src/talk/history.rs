@@ -128,6 +128,8 @@ impl WitnessedLines {
         // The history is whole if it reaches back to the talk's first line.
         let is_whole = after == 0 && first_order == 1;
 
+        let first_line = lines.first().filter(|_| is_whole).cloned();
+
         // Keep the lines that the speaker remembers and the listeners may hear. Gossip is left out, and `last` is added
         // below.
         let hearers = context.hearers();
@@ -156,18 +158,23 @@ impl WitnessedLines {
             .iter()
             .filter_map(|member| member.account)
             .filter(|person| reads_the_past || Some(*person) != asker);
-        let world = &context.talk.world;
+        let talk = context.talk;
         let store = &**parts.store();
         let (forgetting, playthrough) = tokio::try_join!(
-            Forgetting::load(store, world, &context.character.slug, people.collect()),
-            parts.process.facts.playthrough(world, asker, store),
+            Forgetting::in_talk(store, talk, &context.character.slug, people.collect()),
+            parts.process.facts.playthrough(&talk.world, asker, store),
         )?;
 
-        lines.retain(|line| forgetting.withholds(line, asker, &playthrough).is_none());
+        lines.retain(|line| {
+            forgetting
+                .withholds(talk.id, line, asker, &playthrough)
+                .is_none()
+        });
         // A turn may follow a hidden line, but gets its words only in order to continue them. A line that a filter has
         // rejected is answered by a script.
-        let last =
-            last.filter(|line| !line.changes.hidden || line.changes.rejected || line.id == answer);
+        let last = last
+            .filter(|line| !line.changes.hidden || line.changes.rejected || line.id == answer)
+            .filter(|line| !forgetting.has_cleared(asker, talk.id, line));
         lines.extend(last);
         Ok(TalkHistory {
             lines,
@@ -175,6 +182,8 @@ impl WitnessedLines {
             before: span.through + 1,
             unread: after,
             is_whole,
+            is_beginning_forgotten: first_line
+                .is_some_and(|line| forgetting.has_cleared(asker, talk.id, &line)),
             omits_private_lines,
             is_only_viewed: false,
             care,

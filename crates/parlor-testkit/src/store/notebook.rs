@@ -41,12 +41,14 @@ pub async fn a_mark_that_hides_a_line_voids_the_summary(store: Arc<dyn Store>) {
         text: Some("I use a wheelchair.".to_owned()),
         hides_line: false,
         is_pinned: true,
+        is_apart: false,
     };
     let pinned = NotebookMark {
         key: key(2),
         talk: Some(id(1)),
         at: at(1),
         text: None,
+        is_apart: true,
         ..added.clone()
     };
     assert_eq!(

@@ -2,16 +2,28 @@
 
 use crate::access::Viewer;
 use crate::auth::Person;
+use crate::described::IntoParams;
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::has_talks;
-use parlor_model::Slug;
 use parlor_model::talks::session::character_id;
+use parlor_model::{ConversationId, Slug};
 use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::Notebook;
 use parlor_ports::retention::UsedThing;
 use parlor_services::talk::error::TalkError;
+use serde::Deserialize;
 use uuid::Uuid;
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct MemoryQuery {
+    /// Slug of the world, if several have a character with this slug.
+    pub(super) world: Option<String>,
+    /// Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own.
+    pub(super) talk: Option<Uuid>,
+}
 
 /// Finds a character that the person may meet, by id or slug.
 pub(super) fn find_present(
@@ -54,7 +66,7 @@ pub(super) async fn find_present_or_removed(
 
 /// Finds a character that may remember the person, in `world` if that is given. It may be a character of a world with
 /// chats or rooms, one of the person's companions, or one whom they have met. This counts as a use of the notebook.
-pub(super) async fn find_remembering(
+async fn find_remembering(
     app: &AppState,
     person: &Person,
     id: &str,
@@ -90,16 +102,39 @@ pub(super) async fn find_remembering(
     Ok(acquaintance)
 }
 
-/// Like [`find_remembering`], for a request that changes what the character remembers.
+/// Finds the notebook that a character uses in the talk that the query names, or else its common one.
+pub(super) async fn find_notebook(
+    app: &AppState,
+    person: &Person,
+    id: &str,
+    query: &MemoryQuery,
+) -> Result<Notebook, Problem> {
+    let Some(talk) = query.talk else {
+        return Ok(find_remembering(app, person, id, query.world.as_deref())
+            .await?
+            .into());
+    };
+    let talk = app
+        .talks
+        .find(person.account.0, ConversationId(talk).into())
+        .await?;
+    let acquaintance = find_remembering(app, person, id, Some(talk.world.as_str())).await?;
+    if !Acquaintance::all_in(&talk).contains(&acquaintance) {
+        return Err(TalkError::UnknownMember(excerpt(id)).into());
+    }
+    Ok(app.talks.notebook_in(acquaintance, talk))
+}
+
+/// Like [`find_notebook`], for a request that changes what the character remembers.
 pub(super) async fn find_editable(
     app: &AppState,
     person: &Person,
     id: &str,
-    world: Option<&str>,
-) -> Result<Acquaintance, Problem> {
-    let acquaintance = find_remembering(app, person, id, world).await?;
-    person.check_may_edit(&app.talks, &acquaintance.world)?;
-    Ok(acquaintance)
+    query: &MemoryQuery,
+) -> Result<Notebook, Problem> {
+    let notebook = find_notebook(app, person, id, query).await?;
+    person.check_may_edit(&app.talks, &notebook.acquaintance.world)?;
+    Ok(notebook)
 }
 
 /// Finds the characters with this id or slug in the worlds' casts, those of chat worlds first. If the person owns any

@@ -1,7 +1,6 @@
 //! The individual entries in a character's memory of the caller.
 
-use super::acquaintance::{find_editable, find_remembering};
-use super::memories::MemoryQuery;
+use super::acquaintance::{MemoryQuery, find_editable, find_notebook};
 use super::notebook::{EntryList, EntryShape, NotebookChange, entries, unknown_entry};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -15,9 +14,9 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
 use parlor_model::LineKey;
-use parlor_ports::memories::Acquaintance;
-use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
+use parlor_ports::notebook::{Notebook, NotebookEntry, NotebookQuery};
 use serde::Deserialize;
+use uuid::Uuid;
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -26,6 +25,8 @@ pub(crate) struct EntrySearch {
     q: Option<String>,
     /// Slug of the world, if several have a character with this slug.
     world: Option<String>,
+    /// Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own.
+    talk: Option<Uuid>,
 }
 
 /// Search what a character remembers of you
@@ -33,22 +34,21 @@ pub(crate) struct EntrySearch {
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), EntrySearch),
     responses(
         (status = 200, body = EntryList, description = "Best first."),
-        (status = 404, description = "`unknown_character`"),
+        (status = 404, description = "`unknown_character`, `unknown_talk`, `unknown_member`"),
         (status = 409, description = "`ambiguous_character`"),
     ))]
 pub(crate) async fn search_entries(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
-    Query(search): Query<EntrySearch>,
+    Query(EntrySearch { q, world, talk }): Query<EntrySearch>,
     _: RecallingRead,
 ) -> Result<Json<EntryList>, Problem> {
-    let acquaintance = find_remembering(&app, &person, &id, search.world.as_deref()).await?;
-    let query = search
-        .q
+    let notebook = find_notebook(&app, &person, &id, &MemoryQuery { world, talk }).await?;
+    let query = q
         .filter(|words| !words.trim().is_empty())
         .map_or(NotebookQuery::Overview, NotebookQuery::Search);
-    Ok(Json(entries(&app, &acquaintance, query).await?.into()))
+    Ok(Json(entries(&app, &notebook, query).await?.into()))
 }
 
 /// Something for the character to remember.
@@ -71,7 +71,7 @@ pub(crate) struct NewEntry {
     request_body(content = NewEntry),
     responses(
         (status = 201, body = EntryShape),
-        (status = 404, description = "`unknown_character`"),
+        (status = 404, description = "`unknown_character`, `unknown_talk`, `unknown_member`"),
         (status = 409, description = "`ambiguous_character`, `notebook_full`"),
         (status = 422, description = "`invalid_text`"),
     ))]
@@ -82,18 +82,18 @@ pub(crate) async fn add_entry(
     Query(query): Query<MemoryQuery>,
     JsonBody(new_entry): JsonBody<NewEntry>,
 ) -> Result<(StatusCode, Json<EntryShape>), Problem> {
-    let acquaintance = find_editable(&app, &person, &id, query.world.as_deref()).await?;
+    let notebook = find_editable(&app, &person, &id, &query).await?;
     let mut change = NotebookChange::default();
     let key = change.add(
-        &acquaintance,
+        &notebook,
         &new_entry.text,
         new_entry.pinned,
         app.clock.now(),
     )?;
-    change.store(&app, &acquaintance).await?;
+    change.store(&app, &notebook).await?;
     Ok((
         StatusCode::CREATED,
-        Json(own_entry(&app, &acquaintance, key).await?.into()),
+        Json(own_entry(&app, &notebook, key).await?.into()),
     ))
 }
 
@@ -115,7 +115,7 @@ pub(crate) struct EntryChange {
     request_body(content = EntryChange),
     responses(
         (status = 200, body = EntryShape),
-        (status = 404, description = "`unknown_character`, `unknown_entry`"),
+        (status = 404, description = "`unknown_character`, `unknown_talk`, `unknown_member`, `unknown_entry`"),
         (status = 409, description = "`ambiguous_character`, `notebook_full`"),
         (status = 422, description = "`invalid_text`"),
         IdErrors,
@@ -128,15 +128,15 @@ pub(crate) async fn change_entry(
     JsonBody(request): JsonBody<EntryChange>,
 ) -> Result<Json<EntryShape>, Problem> {
     let key = LineKey(parse_id(&entry)?);
-    let acquaintance = find_editable(&app, &person, &id, query.world.as_deref()).await?;
+    let notebook = find_editable(&app, &person, &id, &query).await?;
     let mut change = NotebookChange::default();
     change.change(
-        &own_entry(&app, &acquaintance, key).await?,
+        &own_entry(&app, &notebook, key).await?,
         request.text.as_deref(),
         request.pinned,
     )?;
-    change.store(&app, &acquaintance).await?;
-    Ok(Json(own_entry(&app, &acquaintance, key).await?.into()))
+    change.store(&app, &notebook).await?;
+    Ok(Json(own_entry(&app, &notebook, key).await?.into()))
 }
 
 /// Have a character forget one thing
@@ -146,7 +146,7 @@ pub(crate) async fn change_entry(
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), ("entry" = Uuid, Path, description = "Id of the entry."), MemoryQuery),
     responses(
         (status = 204, description = "It is forgotten."),
-        (status = 404, description = "`unknown_character`, `unknown_entry`"),
+        (status = 404, description = "`unknown_character`, `unknown_talk`, `unknown_member`, `unknown_entry`"),
         (status = 409, description = "`ambiguous_character`, `notebook_full`"),
         IdErrors,
     ))]
@@ -157,20 +157,20 @@ pub(crate) async fn delete_entry(
     Query(query): Query<MemoryQuery>,
 ) -> Result<StatusCode, Problem> {
     let key = LineKey(parse_id(&entry)?);
-    let acquaintance = find_editable(&app, &person, &id, query.world.as_deref()).await?;
+    let notebook = find_editable(&app, &person, &id, &query).await?;
     let mut change = NotebookChange::default();
-    change.delete(&own_entry(&app, &acquaintance, key).await?);
-    change.store(&app, &acquaintance).await?;
+    change.delete(&own_entry(&app, &notebook, key).await?);
+    change.store(&app, &notebook).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// The entry with this key. One that is not the person's to change is reported as unknown.
 async fn own_entry(
     app: &AppState,
-    acquaintance: &Acquaintance,
+    notebook: &Notebook,
     key: LineKey,
 ) -> Result<NotebookEntry, Problem> {
-    let found = entries(app, acquaintance, NotebookQuery::Keys(vec![key]))
+    let found = entries(app, notebook, NotebookQuery::Keys(vec![key]))
         .await?
         .pop();
     found

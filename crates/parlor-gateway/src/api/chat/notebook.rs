@@ -6,8 +6,8 @@ use crate::state::AppState;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::{ConversationId, LineKey};
-use parlor_ports::memories::{Acquaintance, ReplacedText};
-use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
+use parlor_ports::memories::ReplacedText;
+use parlor_ports::notebook::{Notebook, NotebookEntry, NotebookMark, NotebookQuery};
 use parlor_ranking::TakenBackLine;
 use serde::Serialize;
 use uuid::Uuid;
@@ -94,10 +94,10 @@ impl From<Vec<NotebookEntry>> for EntryList {
 
 pub(super) async fn entries(
     app: &AppState,
-    acquaintance: &Acquaintance,
+    notebook: &Notebook,
     query: NotebookQuery,
 ) -> Result<Vec<NotebookEntry>, Problem> {
-    Ok(app.talks.notebook(acquaintance, query).await?)
+    Ok(app.talks.notebook(notebook, query).await?)
 }
 
 pub(super) fn checked_text(text: &str) -> Result<&str, Problem> {
@@ -135,16 +135,17 @@ impl NotebookChange {
     /// Returns the new entry's key.
     pub(super) fn add(
         &mut self,
-        acquaintance: &Acquaintance,
+        notebook: &Notebook,
         text: &str,
         is_pinned: bool,
         now: DateTime<Utc>,
     ) -> Result<LineKey, Problem> {
         let text = entry_text(text)?;
         // The key is derived from the text, so a repeated request doesn't add a second entry.
+        let of = &notebook.acquaintance;
         let key = LineKey(Uuid::new_v5(
-            &acquaintance.owner,
-            format!("{}/{}/{text}", acquaintance.world, acquaintance.character).as_bytes(),
+            &notebook.story_id().map_or(of.owner, |story| story.0),
+            format!("{}/{}/{text}", of.world, of.character).as_bytes(),
         ));
         self.marks_to_store.retain(|mark| mark.key != key);
         self.marks_to_store.push(NotebookMark {
@@ -154,6 +155,7 @@ impl NotebookChange {
             text: Some(text),
             hides_line: false,
             is_pinned,
+            is_apart: false,
         });
         Ok(key)
     }
@@ -220,7 +222,7 @@ impl NotebookChange {
     pub(super) async fn store(
         mut self,
         app: &AppState,
-        acquaintance: &Acquaintance,
+        notebook: &Notebook,
     ) -> Result<(), Problem> {
         self.keys_to_remove
             .retain(|key| self.marks_to_store.iter().all(|mark| mark.key != *key));
@@ -228,13 +230,18 @@ impl NotebookChange {
             return Ok(());
         }
 
-        self.check_size(app, acquaintance).await?;
+        for mark in &mut self.marks_to_store {
+            mark.talk = notebook.story_id().or(mark.talk);
+            mark.is_apart = notebook.is_apart();
+        }
+        self.check_size(app, notebook).await?;
 
         app.talks
-            .withhold_answers_to_entries(acquaintance, self.taken_back)
+            .withhold_answers_to_entries(notebook, self.taken_back)
             .await?;
 
         // An export lists only the memories that have a row, so make sure that this one has one.
+        let acquaintance = &notebook.acquaintance;
         let memory = app.store.memory(acquaintance).await?;
         if memory.revision == 0 {
             app.store
@@ -248,22 +255,18 @@ impl NotebookChange {
     }
 
     /// Fails if the notebook would have too many marks, or too much text in them, after this change.
-    async fn check_size(&self, app: &AppState, acquaintance: &Acquaintance) -> Result<(), Problem> {
-        let marks = app
-            .store
-            .notebook_marks(
-                &acquaintance.world,
-                &acquaintance.character,
-                &[acquaintance.owner],
-            )
-            .await?;
+    async fn check_size(&self, app: &AppState, notebook: &Notebook) -> Result<(), Problem> {
+        let mut marks = app.store.marks_of(&notebook.acquaintance).await?;
+        let forgotten_until = app.talks.forgotten_until(notebook).await?;
+        marks.retain(|mark| {
+            mark.is_in_notebook(notebook.story_id()) && Some(mark.at) > forgotten_until
+        });
         let is_changed = |key| {
             self.keys_to_remove.contains(key)
                 || self.marks_to_store.iter().any(|mark| mark.key == *key)
         };
         let resulting_marks: Vec<_> = marks
             .iter()
-            .map(|(_, mark)| mark)
             .filter(|mark| !mark.is_withholding() && !is_changed(&mark.key))
             .chain(&self.marks_to_store)
             .collect();
@@ -292,6 +295,7 @@ fn hiding_mark(entry: &NotebookEntry) -> NotebookMark {
         text: None,
         hides_line: true,
         is_pinned: false,
+        is_apart: false,
     }
 }
 

@@ -20,11 +20,12 @@ pub(crate) async fn recalled(
 ) -> Result<Json<EntryList>, Problem> {
     let talk = path.locate(&app.talks, &person).await?;
     // This fails unless the talk is one of the person's.
-    app.talks.find(person.account.0, talk).await?;
+    let talk = app.talks.find(person.account.0, talk).await?;
     let recall = app.store.answer_recall(talk.id, answer).await?;
     let found = match recall.filter(|recall| recall.acquaintance.owner == person.account.0) {
         Some(recall) => {
-            entries(&app, &recall.acquaintance, NotebookQuery::Keys(recall.keys)).await?
+            let notebook = app.talks.notebook_in(recall.acquaintance, talk);
+            entries(&app, &notebook, NotebookQuery::Keys(recall.keys)).await?
         }
         None => Vec::new(),
     };

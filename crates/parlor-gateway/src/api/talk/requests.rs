@@ -65,7 +65,7 @@ impl LineChange {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct EditQuery {
-    /// True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this.
+    /// True: your own branches keep the line as it was. The copies in other people's branches change all the same.
     pub(crate) keep_branches: Option<bool>,
 }
 

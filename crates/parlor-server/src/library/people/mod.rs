@@ -295,7 +295,7 @@ impl ParlorPerson {
         };
         let entries = parts
             .talks
-            .notebook(&acquaintance, query)
+            .notebook(&acquaintance.into(), query)
             .await
             .map_err(ParlorError::from_talk_error)?;
         Ok(entries.into_iter().map(|entry| entry.text).collect())

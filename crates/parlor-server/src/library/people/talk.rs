@@ -259,6 +259,12 @@ impl TalkHandle {
             .await
     }
 
+    /// Lets the characters tell one line to the people who missed it, also if it drew on a whisper.
+    pub async fn share_line(&self, line: Uuid) -> Result<(), ParlorError> {
+        self.command(TalkCommand::Edit(MessageId(line), LineEdit::Share))
+            .await
+    }
+
     /// Stops the characters, who say no more until somebody speaks.
     pub async fn stop_answers(&self) -> Result<(), ParlorError> {
         self.command(TalkCommand::Stop).await

@@ -26,7 +26,7 @@ statements! {
     OTHER_SAVES = "SELECT count(*), coalesce(sum(bytes), 0)::bigint FROM saves WHERE owner = $1 AND world = $2 AND name <> $3";
     MEMORIES = "SELECT character, notes, since, summary, through FROM memories WHERE owner = $1 AND world = $2
         ORDER BY character";
-    pub(super) MARKS = "SELECT character, key, talk, at, text, hides_line, is_pinned FROM notebook_marks
+    pub(super) MARKS = "SELECT character, key, talk, at, text, hides_line, is_pinned, is_apart FROM notebook_marks
         WHERE owner = $1 AND world = $2 ORDER BY character, key";
     KEEP = "INSERT INTO saves (owner, world, name, saved_at, lines, bytes, content) VALUES ($1, $2, $3, $4, $5, $6, $7)";
 }

@@ -5,8 +5,8 @@ use super::{Answerer, HeardTalk};
 use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotTurn, PromptedFacts, TellingScene, retold_in,
 };
-use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext};
+use parlor_memory::{Forgetting, has_own_notebook};
 use parlor_model::talks::plot::{CaseLine, LinePlot};
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{AccountId, FactId, MessageKind, SpeakerRole};
@@ -15,7 +15,7 @@ use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::{ChatModel, MeaningQuestion, Utterance};
 use parlor_world::plot::FactBook;
 use parlor_world::prompt::PromptNarration;
-use parlor_world::{Character, PeopleMemory, Prompt, PromptLine, Purpose, World};
+use parlor_world::{Character, Prompt, PromptLine, Purpose, World};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
@@ -301,7 +301,7 @@ impl Answerer {
                 .facts
                 .playthrough(&world.name, Some(person), store),
         )?;
-        if is_isolated(world, room) {
+        if has_own_notebook(world, room) {
             forget(world, &mut lines, |found| found.talk != room.id);
         }
         let case = PlayerCase::in_playthrough(lines, &playthrough);
@@ -354,7 +354,7 @@ impl Answerer {
         let store = &**self.parts.store();
         let mut lines = store.case_lines(&world.name, person).await?;
         let this_talk = context.talk.id;
-        if is_isolated(world, context.talk) {
+        if has_own_notebook(world, context.talk) {
             forget(world, &mut lines, |found| found.talk != this_talk);
         }
         if world.plot.mystery.is_some() {
@@ -365,13 +365,14 @@ impl Answerer {
             });
         }
 
-        // Of the lines from other talks, leave out those that the person has made the speaker forget.
-        if lines.iter().any(|found| found.talk != this_talk) {
+        // Leave out the lines that the person has made the speaker forget.
+        if !lines.is_empty() {
             let people = std::iter::once(person).collect();
             let forgetting =
-                Forgetting::load(store, &world.name, &context.character.slug, people).await?;
+                Forgetting::in_talk(store, context.talk, &context.character.slug, people).await?;
             forget(world, &mut lines, |found| {
-                found.talk != this_talk && forgetting.covers(&found.line)
+                forgetting.has_cleared(Some(person), found.talk, &found.line)
+                    || (found.talk != this_talk && forgetting.covers(found.talk, &found.line))
             });
         }
         Ok(lines)
@@ -419,11 +420,6 @@ fn forget(world: &World, lines: &mut Vec<CaseLine>, is_forgotten: impl Fn(&CaseL
     for found in lines.iter_mut().filter(|found| is_forgotten(found)) {
         found.line.changes.plot.drop_hearers();
     }
-}
-
-/// True if nothing from a person's other talks counts in this one.
-fn is_isolated(world: &World, talk: &Talk) -> bool {
-    !talk.state.options.recalls_other_talks() || world.memory.people == PeopleMemory::Session
 }
 
 fn listening_characters(

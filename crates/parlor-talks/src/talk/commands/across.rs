@@ -16,14 +16,16 @@ use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::store::TalkRecords;
 use parlor_ports::talks::{TalkSelection, for_each_talk};
 use parlor_services::talk::error::TalkResult;
+use uuid::Uuid;
 
-/// Applies to those copies an edit that is about to be made to `line`. Returns false if a
-/// concurrent change was committed first.
+/// Applies to those copies an edit that is about to be made to `line`. The branches of `spared_owner` are left as they
+/// are. Returns false if a concurrent change was committed first.
 pub(super) async fn take_back(
     parts: &TalkParts,
     talk: &Talk,
     line: &TalkLine,
     edit: &LineEdit,
+    spared_owner: Option<Uuid>,
 ) -> TalkResult<bool> {
     let copy_edit = match line.edited(edit) {
         Some(edited) if edit.takes_back() => {
@@ -32,8 +34,10 @@ pub(super) async fn take_back(
         _ => None,
     };
     match copy_edit {
-        Some(edit) if talk.is_chat() => edit_copies_in_rooms(parts, talk, line, &edit).await,
-        Some(edit) if talk.is_from_chat(line) => {
+        Some(edit) if talk.is_chat() => {
+            edit_copies_in_rooms(parts, talk, line, &edit, spared_owner).await
+        }
+        Some(edit) if talk.is_from_chat(line) && spared_owner != Some(talk.owner) => {
             edit_copies_in_chats(parts, talk, line, &edit).await
         }
         _ => Ok(true),
@@ -46,6 +50,7 @@ async fn edit_copies_in_rooms(
     chat: &Talk,
     line: &TalkLine,
     edit: &LineEdit,
+    spared_owner: Option<Uuid>,
 ) -> TalkResult<bool> {
     let source = chat.lineage();
     let mut commits = Vec::new();
@@ -53,6 +58,7 @@ async fn edit_copies_in_rooms(
         copy.care = LineCare::combine(copy.care, line.care.clone());
         let is_same = copy.at == line.at && copy.account == line.account;
         if is_same
+            && spared_owner != Some(room.owner)
             && source.is_source_of(&room.lineage(), line.at)
             && let Some(edited) = RoomRules::edit(&mut room, &copy, edit)
         {
@@ -97,24 +103,36 @@ async fn edit_copies_in_chats(
     Ok(true)
 }
 
-/// The copies of a line that the owner's branches of a talk still have, each with its branch.
-pub(super) async fn copies(
+/// The person's own branches of a talk that still have a copy of this line.
+pub(super) async fn own_branches_with(
     store: &dyn TalkRecords,
+    account: Uuid,
     talk: &Talk,
     line: &TalkLine,
-) -> PortResult<Vec<(ConversationId, TalkLine)>> {
+) -> PortResult<Vec<ConversationId>> {
+    let copies = copies(store, account, talk, line).await?;
+    let own = copies.iter().filter(|(branch, _)| branch.owner == account);
+    Ok(own.map(|(branch, _)| branch.id).collect())
+}
+
+/// The copies of a line that are left in the branches of which a person is a member, each with its branch.
+pub(super) async fn copies(
+    store: &dyn TalkRecords,
+    account: Uuid,
+    talk: &Talk,
+    line: &TalkLine,
+) -> PortResult<Vec<(Talk, TalkLine)>> {
     let source = talk.lineage();
     let mut copies: Vec<_> = store
-        .rooms_with_line(talk.owner, line.id)
+        .rooms_with_line(account, line.id)
         .await?
         .into_iter()
         .filter(|(room, _)| source.is_source_of(&room.lineage(), line.at))
-        .map(|(room, copy)| (room.id, copy))
         .collect();
     if talk.is_chat() || talk.is_from_chat(line) {
         for chat in branches_in_chats(store, talk, line).await? {
             let copy = store.talk_line(&chat, line.id).await?;
-            copies.extend(copy.map(|copy| (chat.id, copy)));
+            copies.extend(copy.map(|copy| (chat, copy)));
         }
     }
     copies.retain(|(_, copy)| copy.at == line.at && !copy.changes.deleted);

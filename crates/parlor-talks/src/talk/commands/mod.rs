@@ -15,10 +15,10 @@ use super::accept::ID_IS_TAKEN;
 use super::quota::LineQuota;
 use super::{guests, help, stretch, typed};
 use crate::talk::parts::TalkParts;
-use parlor_memory::{return_to_notebooks, withhold_for_line};
+use parlor_memory::{Forgetting, copy_notebooks, return_to_notebooks, withhold_for_line};
 use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
-use parlor_model::{ChatTask, LineEdit, MessageId, SpeakerRole};
+use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::PortError;
 use parlor_ports::PortResult;
 use parlor_ports::guests::GuestSpending;
@@ -153,6 +153,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         instruction: Option<String>,
     ) -> Outcome {
         rules::check_present(talk, line.seat)?;
+        self.check_remembered(talk, &line).await?;
         if task.is_answer() {
             self.check_unsettled(talk, &line, None).await?;
             self.parts.check_values(talk, &line, None).await?;
@@ -161,6 +162,25 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         self.play_on_at(talk, &line).await?;
         self.tables.rewrite(&line, task, instruction).await?;
         Ok(TalkOutcome::Rewriting(line))
+    }
+
+    /// Fails if the person has had the speaker of this line forget everything since it was said.
+    async fn check_remembered(&self, talk: &Talk, line: &TalkLine) -> Result<(), TalkError> {
+        let Some(speaker) = talk
+            .member(line.seat)
+            .and_then(|member| member.character.as_ref())
+        else {
+            return Ok(());
+        };
+        let account = self.visitor.account;
+        let people = [account].into_iter().collect();
+        let forgetting =
+            Forgetting::in_talk(&**self.parts.store(), talk, &speaker.slug, people).await?;
+        if forgetting.has_cleared(Some(account), talk.id, line) {
+            let why = "the character has forgotten this line and all before it: say something new";
+            return Err(TalkError::Impossible(why));
+        }
+        Ok(())
     }
 
     /// Has a character say another line unprompted. `asked` identifies the request, which can be repeated safely.
@@ -210,7 +230,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     }
 
     /// Replaces a line's words, chooses one of its versions, restores or shares it, or deletes it.
-    async fn edit(&self, id: MessageId, edit: &LineEdit, wanted_scope: EditScope) -> Outcome {
+    async fn edit(&self, id: MessageId, edit: &LineEdit, scope: EditScope) -> Outcome {
+        let account = self.visitor.account;
         let deed = match edit {
             LineEdit::Delete => Deed::Delete,
             LineEdit::Restore | LineEdit::Share => Deed::Restore,
@@ -236,35 +257,25 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 other => other,
             };
 
-            // Only in a solo story may a person leave the copies in branches as they are.
-            let scope = if is_solo_story {
-                wanted_scope
+            let kept_in = if scope == EditScope::ThisTalk && edit.takes_back() {
+                across::own_branches_with(&**self.parts.store(), account, &talk, &line).await?
             } else {
-                EditScope::WithBranches
+                Vec::new()
             };
-
-            // A line that lives on in a branch isn't taken back. A mark on its answers would reach their copies too.
-            let is_taken_back = edit.takes_back()
-                && (scope == EditScope::WithBranches
-                    || across::copies(&**self.parts.store(), &talk, &line)
-                        .await?
-                        .is_empty());
             // This comes first, since the words can't be found again if the process dies after the edit.
-            let after_edit = line.edited(&edit).filter(|_| is_taken_back);
-            self.withhold_answers(&talk, &line, after_edit.as_ref())
+            let after_edit = line.edited(&edit).filter(|_| edit.takes_back());
+            self.withhold_answers(&talk, &line, after_edit.as_ref(), &kept_in)
                 .await?;
 
             // Edit the copies in talks of the other kind (rooms for a chat, chats for a room), and then the line
             // itself.
-            if scope == EditScope::WithBranches {
-                let is_applied = across::take_back(self.parts, &talk, &line, &edit).await?;
-                if !is_applied {
-                    continue;
-                }
+            let spared_owner = (scope == EditScope::ThisTalk).then_some(account);
+            if !across::take_back(self.parts, &talk, &line, &edit, spared_owner).await? {
+                continue;
             }
             if let Some(edited) = self.tables.edit(&line, &edit, scope).await? {
                 // An answer may have been stored in the meantime.
-                self.withhold_answers(&talk, &line, after_edit.as_ref())
+                self.withhold_answers(&talk, &line, after_edit.as_ref(), &kept_in)
                     .await?;
 
                 if let Some((seat, world)) = talk.seat_of(self.visitor.account).zip(world) {
@@ -313,6 +324,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         talk: &Talk,
         line: &TalkLine,
         edited: Option<&TalkLine>,
+        kept_in: &[ConversationId],
     ) -> PortResult<()> {
         let Some(edited) = edited else {
             return Ok(());
@@ -322,6 +334,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             talk,
             line,
             &edited.text,
+            kept_in,
         ))
         .await
     }
@@ -355,6 +368,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 if last.role == SpeakerRole::User {
                     self.play_on(&talk).await?;
                 }
+                let branch = ConversationId(self.id);
+                copy_notebooks(&self.parts.memory, &talk, branch, self.visitor.account).await?;
             }
 
             if let Some(branch) = self.tables.branch(&talk, &last, copies).await? {

@@ -49,10 +49,10 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         if !edited.is_some_and(|edited| edited.changes.deleted) {
             return Ok(false);
         }
-        let copies = across::copies(&**self.parts.store(), talk, line).await?;
+        let copies = across::copies(&**self.parts.store(), talk.owner, talk, line).await?;
         Ok(copies
             .iter()
-            .any(|(branch, copy)| ValuedLine::of(*branch, copy).has_standing_change()))
+            .any(|(branch, copy)| ValuedLine::of(branch.id, copy).has_standing_change()))
     }
 
     /// Records that the person makes a character speak now, which settles the answers so far.

@@ -120,14 +120,9 @@ impl TurnWriter<'_> {
             talk: room, turn, ..
         } = context;
         let people = heard.account.into_iter().collect();
-        let forgetting = Forgetting::load(
-            &**self.store(),
-            &room.world,
-            &context.character.slug,
-            people,
-        )
-        .await?;
-        if forgetting.covers(&heard) || self.is_withheld(room, turn).await? {
+        let store = &**self.store();
+        let forgetting = Forgetting::in_talk(store, room, &context.character.slug, people).await?;
+        if forgetting.covers(room.id, &heard) || self.is_withheld(room, turn).await? {
             return Ok(None);
         }
 

@@ -280,17 +280,16 @@ impl ExportWriter {
     async fn write_memories(&mut self, account: Uuid) -> Result<(), BrokenOff> {
         let memories = self.store.memories(account, None).await?.into_iter();
         for memory_key in Vec::from_iter(memories.map(|(memory_key, _)| memory_key)) {
-            let key = (memory_key, self.talks.worlds.clone());
-            self.write_large_item(key, move |store, (memory_key, worlds)| async move {
-                let mut shape =
-                    MemoryShape::of(&worlds, &memory_key, &store.memory(&memory_key).await?);
-                let marks = store
-                    .notebook_marks(&memory_key.world, &memory_key.character, &[account])
-                    .await?;
-                shape.entries = marks
-                    .iter()
-                    .filter_map(|(_, mark)| EntryShape::of_written(mark))
-                    .collect();
+            let key = (memory_key, self.talks.clone());
+            self.write_large_item(key, move |store, (memory_key, talks)| async move {
+                let mut shape = MemoryShape::of(
+                    &talks.worlds,
+                    &memory_key,
+                    &store.memory(&memory_key).await?,
+                );
+                let marks = store.marks_of(&memory_key).await?;
+                shape.entries = marks.iter().filter_map(EntryShape::of_written).collect();
+                shape.forgotten_until = talks.forgotten_until(&memory_key.into()).await?;
                 Ok(Some(shape))
             })
             .await?;
