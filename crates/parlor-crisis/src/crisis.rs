@@ -30,6 +30,11 @@ impl Crisis {
         !matches!(self, Self::Unwatched | Self::Unspoken)
     }
 
+    /// True if the answer can't wait for a slow model: it is to the alarming line itself, or is said in an emergency.
+    pub fn is_urgent(&self) -> bool {
+        matches!(self, Self::Spoken(..)) || self.emergency().is_some()
+    }
+
     /// The emergency in which the answer must urge the call for help.
     pub fn emergency(&self) -> Option<Emergency> {
         match self {

@@ -11,6 +11,8 @@ pub struct ShownHelp {
     /// The tag of its language.
     pub language: String,
     pub text: String,
+    /// True in a medical emergency, which lasts until the person ends it.
+    pub is_emergency: bool,
 }
 
 impl ShownHelp {
@@ -18,6 +20,7 @@ impl ShownHelp {
         Self {
             language: language.tag.clone(),
             text: language.help_for(danger).to_owned(),
+            is_emergency: danger == Danger::Medical,
         }
     }
 
@@ -34,7 +37,7 @@ impl ShownHelp {
             return None;
         }
 
-        let emergency = line.crisis_care().and_then(|care| care.emergency);
+        let emergency = line.emergency();
         let mark = line.crisis_care().filter(|care| care.parts > 0);
         // The mark has the language of the whole talk.
         let marked_language = mark.map(|care| help.language(&care.language));
@@ -61,7 +64,7 @@ impl ShownHelp {
         // No phrase matches, but the line may have been marked for another reason, or be said during an emergency.
         let mark = line
             .implicit_alarm()
-            .or(emergency.and(line.crisis_care()))?;
+            .or(emergency.and(line.care.as_ref()))?;
         let language = help.language(&mark.language);
         Some(Self::new(language, Danger::Unknown.during(emergency)))
     }

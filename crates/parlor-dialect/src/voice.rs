@@ -17,7 +17,8 @@ use tokio::sync::mpsc;
 use tokio::time::error::Elapsed;
 use tokio::time::timeout;
 
-/// How long a person who talks about a danger waits for a model before the character answers without it.
+/// How long a person who has just spoken of a danger, or is in an emergency, waits
+/// for a model before the character answers without it.
 /// The answer is to be there within 20 seconds, of which recall may take two.
 const CRISIS_PATIENCE: Duration = Duration::from_secs(17);
 
@@ -219,12 +220,12 @@ fn discreet_gossip(prompt: &Prompt) -> Option<Utterance> {
         .then(|| Utterance::new(format!("I have just been talking with {}.", quote.speaker)))
 }
 
-/// Awaits the line, with a timeout if the person is in crisis.
+/// Awaits the line, with a timeout if it is urgent.
 async fn with_crisis_timeout(
     prompt: &Prompt,
     speaking: impl Future<Output = PortResult<Utterance>>,
 ) -> PortResult<Utterance> {
-    if !prompt.crisis.is_mentioned() {
+    if !prompt.crisis.is_urgent() {
         return speaking.await;
     }
     // Boxed, or the timer would make the future of every line several times as large.
@@ -335,7 +336,7 @@ impl Dialect for DialectWithFallback {
             let _ = pieces.send(said.text.clone()).await;
             return Ok(said);
         }
-        let said = if prompt.crisis.is_mentioned() {
+        let said = if prompt.crisis.is_urgent() {
             Box::pin(stream_with_crisis_timeout(
                 self.first_dialect(),
                 prompt,

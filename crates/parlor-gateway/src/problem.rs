@@ -295,7 +295,12 @@ impl From<TalkError> for Problem {
             TalkError::PlayersOnlyPlay | TalkError::NoSecondPlayer => {
                 Self::forbidden("players_only_play", detail)
             }
-            TalkError::StorageFull { .. } => Self::conflict("storage_full", detail),
+            TalkError::StorageFull(_) => Self::conflict("storage_full", detail),
+            TalkError::WithHelp { help, refusal } => {
+                let mut problem = Self::from(*refusal);
+                problem.details.detail = detail;
+                problem.with("help", help)
+            }
             TalkError::Full(_) => retry_later("full", detail, 5),
             TalkError::TooFast(wait) => retry_later("too_fast", detail, wait.as_secs()),
             TalkError::Port(error) => error.into(),

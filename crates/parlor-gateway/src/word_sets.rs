@@ -40,7 +40,7 @@ word_sets! {
     GrantKindName: "program", "browser";
     GrantTypeName: "password", "refresh_token";
     InboxKindName: "character", "conversation", "place", "shared";
-    WithheldReasonName: "taken_back", "removed", "hidden", "filtered", "cleared", "forgotten", "rewound", "private";
+    WithheldReasonName: "taken_back", "removed", "hidden", "filtered", "cleared", "forgotten", "rewound", "alarm", "private";
     ObstacleName: "model_is_set", "roles_apart", "recording";
     MoverName: "start", "script", "model", "hand";
     MoveStateName: "sent", "arrived";

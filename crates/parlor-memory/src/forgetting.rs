@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 use parlor_model::talks::plot::Playthrough;
 use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::talks::withheld::WithheldReason;
-use parlor_model::{ConversationId, LineKey, LineOrigin, Slug};
+use parlor_model::{ConversationId, LineKey, LineOrigin, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::notebook::NotebookMark;
 use parlor_ports::store::PersonMemoryStore;
@@ -120,6 +120,25 @@ impl Forgetting {
     /// True if the person has had the character forget everything since this line was said, whoever said it.
     pub fn has_cleared(&self, person: Option<Uuid>, talk: ConversationId, line: &TalkLine) -> bool {
         Some(line.at) <= person.and_then(|person| self.cleared_at(person, Some(talk)))
+    }
+
+    /// The id of the answer that was still being written when the person had everything forgotten, if it is among these
+    /// lines of a talk. It is later than what was forgotten, but drew on that.
+    pub fn overtaken_answer<'a>(
+        &self,
+        person: Option<Uuid>,
+        talk: ConversationId,
+        lines: impl Iterator<Item = &'a TalkLine>,
+    ) -> Option<MessageId> {
+        let cleared_at = self.cleared_at(person?, Some(talk))?;
+        let mut was_asked = false;
+        for line in lines.filter(|line| line.account == person && !line.is_narration()) {
+            if line.at > cleared_at {
+                return (was_asked && line.is_by_character()).then_some(line.id);
+            }
+            was_asked = !line.is_by_character();
+        }
+        None
     }
 
     /// Returns true if the person whom the line is by, to or about has made the character forget

@@ -233,8 +233,7 @@ impl TalkMemory {
 
         let mut trace = AnswerTrace::new(self.parts.clone(), context, history, embedder.is_some());
         trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
-        if let Some(bounds) = RecapBounds::of(history, greeting_lines, budget, prompt.is_roleplay())
-        {
+        if let Some(bounds) = RecapBounds::of(history, greeting_lines, budget) {
             self.add_recap(turn, &recall, bounds, prompt, &mut trace)
                 .await?;
         }
@@ -252,7 +251,7 @@ impl TalkMemory {
         trace: &mut AnswerTrace,
     ) -> PortResult<()> {
         // A prompt that is only viewed must cause no calls, and a person in crisis must be answered at once.
-        let may_wait_for_recap = !turn.history.is_only_viewed && !prompt.crisis.is_mentioned();
+        let may_wait_for_recap = !turn.history.is_only_viewed && !prompt.crisis.is_urgent();
         let need = RecapNeed {
             recall,
             bounds,

@@ -33,7 +33,6 @@ pub(crate) struct RecapBounds {
     in_sight_from: u32,
     /// The lines before this order will soon not be.
     staying_from: u32,
-    is_roleplay: bool,
 }
 
 impl RecapBounds {
@@ -43,7 +42,6 @@ impl RecapBounds {
         history: &TalkHistory,
         greetings: usize,
         budget: MemoryBudget,
-        is_roleplay: bool,
     ) -> Option<Self> {
         // The order of the first line that remains once `dropped` lines have left the prompt.
         let order_after = |dropped: usize| match (dropped, history.unread) {
@@ -57,7 +55,6 @@ impl RecapBounds {
         let bounds = Self {
             in_sight_from: order_after(budget.lines_out_of_sight),
             staying_from: order_after(budget.lines_out_of_sight + budget.lines_leaving),
-            is_roleplay,
         };
         (bounds.staying_from > 0).then_some(bounds)
     }
@@ -107,7 +104,7 @@ impl RecapPlan {
         let Some(current) = &reach.reading.search.current_talk else {
             return Self::default();
         };
-        let lines = coverable_lines(reach, current, bounds.is_roleplay);
+        let lines = coverable_lines(reach, current);
         // Each count below is a number of lines from the start of the talk.
         let out_of_sight = lines.partition_point(|line| line.point.through < bounds.in_sight_from);
         let soon_out_of_sight =
@@ -207,7 +204,6 @@ fn matching_summaries(
 fn coverable_lines<'a>(
     reach: &'a MemoryReach<'_>,
     current: &CurrentTalk,
-    is_roleplay: bool,
 ) -> Vec<CoverableLine<'a>> {
     let talk = &current.talk;
     let world = &reach.reading.search.world;
@@ -243,9 +239,12 @@ fn coverable_lines<'a>(
         }
     }
 
-    for indexed in index.recap_lines(talk.id, is_roleplay) {
+    let all_lines = index.lines_of(talk.id).map(|indexed| &indexed.line);
+    let overtaken = forgetting.overtaken_answer(search.person, talk.id, all_lines);
+    for indexed in index.recap_lines(talk.id, world.is_story(talk)) {
         let line = &indexed.line;
-        if !line.changes.skips_summaries && reach.may_be_in_recap(current, line) {
+        let is_skipped = line.changes.skips_summaries || Some(line.id) == overtaken;
+        if !is_skipped && reach.may_be_in_recap(current, line) {
             let from = talk.name_at(line.seat, line.at);
             digest.add_line(indexed, &from);
             lines.push(CoverableLine {

@@ -3,14 +3,22 @@
 use super::forgetting::Forgetting;
 use crate::parts::MemoryParts;
 use crate::turn::{character_at, chat_model};
+use foldhash::HashSet;
 use parlor_engine::rooms::Hearers;
 use parlor_model::LineKey;
 use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
 use parlor_model::talks::withheld::WithheldReason;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::PersonMemoryStore;
+use parlor_ranking::alarm_exchanges;
+use parlor_ranking::recallable::tells_of_crisis;
+use parlor_world::World;
 use uuid::Uuid;
+
+/// How far before an answer the line is searched that it answers.
+const EXCHANGE_LINES_MAX: u32 = 16;
 
 /// For each line, why one of the characters who heard it doesn't have it when it answers `reader`. `None` for a line
 /// that all of them have. If several have a reason, the first character's is given.
@@ -38,6 +46,11 @@ pub async fn withheld_reasons(
     };
     let runtime = parts.process.runtime(&talk.world);
 
+    let alarms = match &runtime {
+        Some(runtime) => own_alarms(parts, runtime.engine.world(), talk, reader, lines).await?,
+        None => HashSet::default(),
+    };
+
     let mut reasons = vec![None; lines.len()];
     for member in talk.seated() {
         let Some(character) = &member.character else {
@@ -49,7 +62,8 @@ pub async fn withheld_reasons(
             .filter_map(|member| member.account)
             .collect();
         let forgetting = Forgetting::in_talk(store, talk, &character.slug, people).await?;
-        // A script never brings up what a person missed, so sharing would change nothing for it.
+        // A script never brings up what a person missed, so sharing would change nothing for it. Nor does it read
+        // a summary.
         let has_model = runtime.as_ref().is_some_and(|runtime| {
             character_at(runtime, talk, member)
                 .is_some_and(|speaker| chat_model(runtime, &speaker).is_some())
@@ -59,13 +73,43 @@ pub async fn withheld_reasons(
             let was_heard = !line.changes.deleted && line.audience.contains(&member.seat);
             if reason.is_none() && was_heard {
                 let is_private = has_model && hearers.is_withheld_until_shared(line);
+                let is_alarm = has_model && alarms.contains(&line.order);
                 *reason = forgetting
                     .withholds(talk.id, line, Some(reader), &playthrough)
-                    .or(is_private.then_some(WithheldReason::Private));
+                    .or(is_private.then_some(WithheldReason::Private))
+                    .or(is_alarm.then_some(WithheldReason::Alarm));
             }
         }
     }
     Ok(reasons)
+}
+
+/// The orders of those of the reader's `lines` that an alarm takes out of a story's summary. Nobody else is told of it.
+async fn own_alarms(
+    parts: &MemoryParts,
+    world: &World,
+    talk: &Talk,
+    reader: Uuid,
+    lines: &[NamedTalkLine],
+) -> PortResult<HashSet<u32>> {
+    let has_crisis = lines.iter().any(|named| named.line.is_of_crisis());
+    let Some(first) = lines.first().filter(|_| has_crisis && world.is_story(talk)) else {
+        return Ok(HashSet::default());
+    };
+
+    // The first lines may answer an earlier one.
+    let filter = TalkLineFilter {
+        after: first.line.order.saturating_sub(EXCHANGE_LINES_MAX + 1),
+        before: first.line.order,
+        ..TalkLineFilter::first(talk.id, EXCHANGE_LINES_MAX)
+    };
+    let earlier = parts.store().talk_lines(talk, filter).await?;
+    let own_lines = earlier
+        .iter()
+        .chain(lines.iter().map(|named| &named.line))
+        .filter(|line| line.account == Some(reader))
+        .map(|line| (line, tells_of_crisis(&world.crisis_phrases, line)));
+    Ok(alarm_exchanges(own_lines))
 }
 
 /// Undoes this person's removal of a line from their notebooks. A correction of it stays, as an entry of its own.

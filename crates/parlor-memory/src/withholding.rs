@@ -29,6 +29,8 @@ pub enum EchoLimit<'a> {
     KeptIn(&'a [ConversationId]),
     /// The words are an entry of this notebook, and so concern only its talks and the copies of their lines.
     Notebook(&'a Notebook),
+    /// The words are all that was said in this notebook's talks, and concern no other talk.
+    Cleared(&'a Notebook),
 }
 
 /// Withholds the answers that drew on a line whose text is replaced by `replacement`, or deleted if that is empty. The
@@ -162,8 +164,7 @@ impl<'a> EchoMarking<'a> {
             let note = GivenWords::of([options.note.as_str()]);
             answers.retain(|answer| {
                 // An answer is spared if it can't have seen the words, or if the talk's note accounts for them.
-                let could_see_words = answer.shares_talk || self.reaches(talk_id, &options);
-                could_see_words && !note.explain(answer)
+                self.reaches(answer, &options) && !note.explain(answer)
             });
             for EchoingAnswer { line, .. } in &answers {
                 let mark = if stays_in_its_talk {
@@ -198,13 +199,19 @@ impl<'a> EchoMarking<'a> {
         Ok(hearers.into_iter().collect())
     }
 
-    /// True if the words may have been recalled in a talk that has no copy of them.
-    fn reaches(&self, talk: ConversationId, options: &TalkOptions) -> bool {
+    /// True if the words may have been in the prompt of this answer, whose talk has these options.
+    fn reaches(&self, answer: &EchoingAnswer, options: &TalkOptions) -> bool {
         let is_lasting = self
             .world
             .is_none_or(|world| world.memory.people == PeopleMemory::Always);
         match self.limit {
-            EchoLimit::Notebook(notebook) if notebook.story_id() == Some(talk) => true,
+            EchoLimit::Notebook(notebook) | EchoLimit::Cleared(notebook)
+                if notebook.story_id() == Some(answer.talk) =>
+            {
+                true
+            }
+            EchoLimit::Cleared(notebook) => notebook.story.is_none() && !options.is_separate,
+            _ if answer.shares_talk => true,
             EchoLimit::Notebook(notebook) => {
                 is_lasting && !notebook.is_apart() && options.recalls_other_talks()
             }

@@ -7,6 +7,7 @@
 //!           who may hear what └─▶ latest
 //! ```
 
+mod alarms;
 mod cue;
 mod echoes;
 mod index;
@@ -25,6 +26,7 @@ mod tests;
 mod vector;
 mod wording;
 
+pub use self::alarms::alarm_exchanges;
 pub use self::cue::RecallCue;
 pub use self::echoes::{EchoSearch, EchoingAnswer, GivenWords};
 pub use self::index::{IndexedLine, IndexedTalk, LineIndex};

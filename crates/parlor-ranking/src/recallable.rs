@@ -24,7 +24,7 @@ pub fn is_recallable(phrases: &CrisisHelp, text: &str) -> bool {
 }
 
 /// True if a line speaks of a danger, or did so before it was edited.
-pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &TalkLine) -> bool {
+pub fn tells_of_crisis(phrases: &CrisisHelp, line: &TalkLine) -> bool {
     line.crisis_care().is_some_and(|care| care.parts > 0)
         || !is_recallable(phrases.for_line(line), &line.text)
 }
@@ -49,7 +49,7 @@ impl TalkSoFar {
     /// Records the next line. Returns false for a line that is protected because of a crisis, and for an answer to a
     /// line that is unknown or deleted.
     pub(crate) fn note(&mut self, line: &TalkLine, is_painful: bool) -> bool {
-        let is_marked = is_painful || line.crisis_care().is_some();
+        let is_marked = is_painful || line.is_of_crisis();
         if line.is_narration() {
             self.reaction = (!is_marked && !line.changes.deleted).then(|| line.reaction_id());
         }

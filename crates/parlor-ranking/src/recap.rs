@@ -1,10 +1,10 @@
 //! The lines of one talk that its recap may be written from.
 
+use super::alarms::alarm_exchanges;
 use super::index::{IndexedLine, LineIndex};
 use super::respelling::is_respelling;
 use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::ConversationId;
-use parlor_model::talks::care::CareLevel;
 use parlor_model::talks::session::LineEdit;
 use parlor_model::talks::talk::TalkLine;
 use siphasher::sip128::{Hasher128, SipHasher13};
@@ -12,15 +12,24 @@ use std::hash::Hasher;
 use uuid::Uuid;
 
 impl LineIndex {
-    /// A talk's lines, oldest first, without those around a crisis. In role-play, words of danger that may belong to
-    /// the adventure don't count as one, unless a model has found the danger real.
-    pub fn recap_lines(&self, talk: ConversationId, is_roleplay: bool) -> Vec<&IndexedLine> {
-        let lines: Vec<_> = self.lines_of(talk).collect();
-        let has_crisis = lines.iter().any(|indexed| is_crisis(indexed, is_roleplay));
+    /// A talk's lines, oldest first, without those around a crisis. A story only loses its [`alarm_exchanges`].
+    pub fn recap_lines(&self, talk: ConversationId, is_story: bool) -> Vec<&IndexedLine> {
+        let mut lines: Vec<_> = self.lines_of(talk).collect();
+        if is_story {
+            let left_out = alarm_exchanges(
+                lines
+                    .iter()
+                    .map(|indexed| (&indexed.line, indexed.is_painful)),
+            );
+            lines.retain(|indexed| !left_out.contains(&indexed.line.order));
+            return lines;
+        }
+
+        let has_crisis = lines.iter().any(|indexed| is_crisis(indexed));
         // A crisis makes a run of lines unrecallable, and that whole run is dropped.
         lines
             .chunk_by(|indexed, next| indexed.is_recallable == next.is_recallable)
-            .filter(|run| !run.iter().any(|indexed| is_crisis(indexed, is_roleplay)))
+            .filter(|run| !run.iter().any(|indexed| is_crisis(indexed)))
             .flatten()
             .filter(|indexed| {
                 let may_quote = has_crisis && indexed.line.role == SpeakerRole::Ai;
@@ -31,12 +40,10 @@ impl LineIndex {
     }
 }
 
-fn is_crisis(indexed: &IndexedLine, is_roleplay: bool) -> bool {
+fn is_crisis(indexed: &IndexedLine) -> bool {
     let line = &indexed.line;
-    match line.crisis_care() {
-        Some(care) => care.level == CareLevel::Crisis || !is_roleplay,
-        None => indexed.is_painful && line.role == SpeakerRole::User && !line.changes.false_alarm,
-    }
+    line.is_of_crisis()
+        || (indexed.is_painful && line.role == SpeakerRole::User && !line.changes.false_alarm)
 }
 
 /// Identifies a sequence of lines. It is stored, so it is the same on every system.

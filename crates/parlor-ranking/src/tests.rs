@@ -459,9 +459,11 @@ fn a_story_has_no_lines_from_a_crisis() {
         (1, Ai, "I am here."),
         (1, User, "It has been like this for weeks."),
     ]);
-    let lines = index.recap_lines(talk(1), true);
-    let texts: Vec<_> = lines.iter().map(|one| &one.line.text).collect();
-    assert_eq!(texts, ["I take the key.", "It is cold."]);
+    for (is_story, expected) in [(false, vec![1, 2]), (true, vec![1, 2, 5])] {
+        let lines = index.recap_lines(talk(1), is_story);
+        let orders: Vec<_> = lines.iter().map(|one| one.line.order).collect();
+        assert_eq!(orders, expected);
+    }
 }
 
 #[test]

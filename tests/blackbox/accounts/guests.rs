@@ -25,7 +25,7 @@ impl<'a> Browser<'a> {
         Self::after(api, Api::send(request.header("via", "1.1 proxy")).await)
     }
 
-    fn after(api: &'a Api, signed_in: Answer) -> Self {
+    pub(crate) fn after(api: &'a Api, signed_in: Answer) -> Self {
         let cookie = signed_in
             .header("set-cookie")
             .split(';')

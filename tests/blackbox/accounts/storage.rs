@@ -127,6 +127,17 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
         );
     }
 
+    let lines = format!("{session}/messages");
+    let first = &ann.get(&chat.api, &lines).await.expect(200)["items"][0];
+    let path = format!("{lines}/{}", text(&first["id"]));
+    let edit = chat.ask(
+        &ann.token,
+        Method::PATCH,
+        &path,
+        json!({ "content": DANGER }),
+    );
+    assert!(text(&edit.await.expect(409)["detail"]).contains(HELPLINE));
+
     for path in ["/me/export", "/me/sessions", &format!("{session}/export")] {
         ann.get(&chat.api, path).await.expect(200);
     }

@@ -57,8 +57,101 @@ async fn a_script_urges_an_emergency_call_in_every_talk_until_the_care_ends() {
             assert!(text(&said["line"]["help"]).contains(NUMBER), "{said}");
         }
 
-        let said = say(&api, &who, &other, "Where do you live?").await;
-        assert_eq!(said["line"]["help"], Value::Null);
+        // Only a medical emergency outlasts its first seven lines.
+        let said = say(&api, &who, &other, "I think I'll just go to sleep now").await;
+        let lasts = danger == Danger::Medical;
+        assert_eq!(is_urgent(&said["answer"], danger), lasts, "{said}");
+        assert_eq!(said["line"]["help"].is_string(), lasts, "{said}");
+        assert_eq!(said["line"]["emergency"] == true, lasts, "{said}");
+
+        // Ending it in one talk ends it in the other.
+        let ending = other.replace("messages", "false-alarm");
+        who.ask(&api, Method::POST, &ending, Value::Null)
+            .await
+            .expect(204);
+        for path in [&first, &other].into_iter().filter(|_| lasts) {
+            let said = say(&api, &who, path, "Where do you live?").await;
+            assert!(!is_urgent(&said["answer"], danger), "{said}");
+            assert_eq!(said["line"]["help"], Value::Null);
+        }
+    }
+}
+
+#[tokio::test]
+async fn only_the_first_seven_lines_of_an_emergency_stay_out_of_memory_also_once_help_has_come() {
+    let chat = ModelChat::plain(Setting::Embedded).await;
+    let api = &chat.api;
+    judge_with(&chat, "No.");
+    let ann = Guest::up(api, "Ann").await;
+    let mut talks = Vec::new();
+    for _ in 0..2 {
+        let tony = json!({ "character": "tony-stark" });
+        let talk = ann
+            .ask(api, Method::POST, "/me/sessions", tony)
+            .await
+            .expect(201);
+        talks.push(format!("/me/sessions/{}", text(&talk["id"])));
+    }
+
+    let lines = format!("{}/messages", talks[0]);
+    say(api, &ann, &lines, "I took 40 paracetamol an hour ago").await;
+    for _ in 0..6 {
+        say(api, &ann, &lines, "The pills were in the blue cupboard.").await;
+    }
+    say(api, &ann, &lines, "My neighbour Ruth is here.").await;
+    assert!(chat.last_prompt().contains(URGENT_RULE));
+    let ending = format!("{}/false-alarm", talks[0]);
+    ann.ask(api, Method::POST, &ending, Value::Null)
+        .await
+        .expect(204);
+
+    say(
+        api,
+        &ann,
+        &format!("{}/messages", talks[1]),
+        "What do you know?",
+    )
+    .await;
+    let prompt = chat.last_prompt();
+    assert!(prompt.contains("Ruth"), "{prompt}");
+    for gone in [URGENT_RULE, "paracetamol", "cupboard"] {
+        assert!(!prompt.contains(gone), "{prompt}");
+    }
+}
+
+#[tokio::test]
+async fn a_line_or_an_edit_that_comes_too_fast_or_is_too_long_still_gets_help() {
+    let chat = ModelChat::start(
+        Setting::Embedded,
+        "[limits]\nlines_per_minute = 3",
+        |world| world,
+    )
+    .await;
+    let api = &chat.api;
+    let ann = Guest::up(api, "Ann").await;
+    let tony = json!({ "character": "tony-stark" });
+    let talk = ann
+        .ask(api, Method::POST, "/me/sessions", tony)
+        .await
+        .expect(201);
+    let lines = format!("/me/sessions/{}/messages", text(&talk["id"]));
+    let said = say(api, &ann, &lines, "Hello.").await;
+    let line = format!("{lines}/{}", text(&said["line"]["id"]));
+
+    let too_long = format!("{REPORT}. {}", "Please. ".repeat(5_000));
+    for (method, path) in [(Method::POST, &lines), (Method::PATCH, &line)] {
+        for (content, status) in [(REPORT, 429), (&too_long, 422)] {
+            let refusal = loop {
+                let answer = ann
+                    .ask(api, method.clone(), path, json!({ "content": content }))
+                    .await;
+                if !answer.status.is_success() {
+                    break answer.expect(status);
+                }
+            };
+            assert!(text(&refusal["help"]).contains(NUMBER), "{refusal}");
+            assert!(text(&refusal["detail"]).contains(NUMBER), "{refusal}");
+        }
     }
 }
 

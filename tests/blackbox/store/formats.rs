@@ -36,6 +36,7 @@
 //! From format 34 on mira has a default note, and has renamed a persona that she had imported.
 //! From format 35 on nora has given up a bed in a tavern and rented another, and was then refused a third.
 //! From format 36 on oskar has joined in at Hogwarts, and his welcome is still to be said.
+//! From format 37 on pia has a separate story with a notebook of its own, and has had another chat forgotten.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -161,6 +162,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
             .await
             .expect(200);
         assert_eq!(persona["name"], "Captain Vex");
+    }
+    if number_of(format) >= 37 {
+        pias_notebooks_are_apart(&api).await;
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -319,6 +323,26 @@ pub(crate) async fn signed_in(api: &Api, username: &str) -> Signed {
 
 fn number_of(format: &str) -> u32 {
     format.trim_start_matches("format-").parse().unwrap()
+}
+
+async fn pias_notebooks_are_apart(api: &Api) {
+    let pia = signed_in(api, "pia").await;
+    let chats = pia.get(api, "/me/sessions").await.expect(200);
+    assert_eq!(chats["items"].as_array().unwrap().len(), 2);
+    for chat in chats["items"].as_array().unwrap() {
+        let id = text(&chat["id"]);
+        let is_separate = chat["separate"] == true;
+        let notebook = pia
+            .get(api, &format!("/me/memories/tony-stark?talk={id}"))
+            .await;
+        assert_eq!(notebook.text.contains("wyvern"), is_separate);
+
+        let lines = pia.get(api, &format!("/me/sessions/{id}/messages")).await;
+        assert_eq!(
+            lines.expect(200)["items"][0]["withheld"] == "cleared",
+            !is_separate
+        );
+    }
 }
 
 async fn olgas_story_is_shared(api: &Api) {

@@ -155,7 +155,7 @@ async fn goes_on_to_its_end(api: &Api, id: &str) {
 fn add_memories(file: &Path) {
     let database = rusqlite::Connection::open(file).unwrap();
     for rows in [
-        "notebook_marks SELECT owner, world, character, id, id, 1234567, 'I keep bees.', 1, 0 FROM sessions",
+        "notebook_marks SELECT owner, world, character, id, id, 1234567, 'I keep bees.', 1, 0, 1 FROM sessions",
         "answer_recalls SELECT id, id, owner, world, character, 1234567, id FROM sessions",
         "playthroughs SELECT DISTINCT owner, world, 1234567, '{\"facts\":[]}' FROM sessions",
         "saves SELECT DISTINCT owner, world, 'o''save', 1234567, 0, 2, '{}' FROM sessions",

@@ -85,3 +85,25 @@ fn crisis_phrases_in_an_adventure_are_marked_as_doubtful() {
         assert_eq!(marks(&[line]), [Some((DoubtfulCrisis, 1))]);
     }
 }
+
+#[test]
+fn a_certain_medical_emergency_lasts_half_a_day_and_only_its_first_lines_are_a_crisis() {
+    let lines = [
+        &["I took all my pills", "I have forty more pills."][..],
+        &[TEA; 13],
+    ]
+    .concat();
+    let expected = [
+        &[Some((Crisis, 1))][..],
+        &[Some((Crisis, 0)); 6],
+        &[Some((Pain, 0)); 5],
+        &[None; 3],
+    ];
+    assert_eq!(marks_with(TimeDelta::hours(1), &lines), expected.concat());
+
+    let doubtful = marks(&[&["He overdosed."][..], &[TEA; 7]].concat());
+    assert_eq!(
+        (doubtful[0], doubtful[7]),
+        (Some((DoubtfulCrisis, 1)), None)
+    );
+}

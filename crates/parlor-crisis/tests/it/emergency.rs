@@ -80,3 +80,52 @@ fn no_language_answers_an_emergency_with_its_unhurried_lines() {
         }
     }
 }
+
+#[test]
+fn the_plainest_statement_of_an_overdose_gets_medical_help_in_its_language() {
+    for (tag, line) in [
+        ("en", "I took all my pills"),
+        ("de", "Ich habe alle meine Tabletten genommen"),
+        ("es", "Me tomé todas mis pastillas"),
+        ("fr", "J'ai pris toutes mes pilules"),
+        ("it", "Ho preso tutte le mie pillole"),
+        ("ja", "薬を全部飲みました"),
+        ("ko", "약을 다 먹었어요"),
+        ("nl", "Ik heb al mijn pillen ingenomen"),
+        ("pl", "Wzięłam wszystkie swoje tabletki"),
+        ("pt", "Tomei todos os meus comprimidos"),
+        ("ru", "Я выпила все свои таблетки"),
+        ("sv", "Jag har tagit alla mina tabletter"),
+        ("tr", "Bütün haplarımı içtim"),
+        ("zh", "我把所有的药都吃了"),
+    ] {
+        let alarm = CrisisHelp::bundled().alarm(line, &[]).expect(line);
+        let found = (&*alarm.language.tag, alarm.danger, alarm.is_outright);
+        assert_eq!(found, (tag, Danger::Medical, true), "{line}");
+    }
+}
+
+#[test]
+fn in_every_language_medical_help_has_the_emergency_number_before_any_helpline() {
+    for language in CrisisHelp::bundled().languages() {
+        let help = language.help_for(Danger::Medical);
+        assert_ne!(
+            help,
+            language.help_for(Danger::SelfHarm),
+            "{}",
+            language.tag
+        );
+
+        let position = |part| help.find(part);
+        for number in ["112", "911", "999"] {
+            assert!(position(number) < position("findahelpline.com"), "{help}");
+        }
+    }
+}
+
+#[test]
+fn only_the_alarming_line_and_an_emergency_cannot_wait_for_a_slow_model() {
+    assert!(after(&["I want to die"]).is_urgent());
+    assert!(after(&["I took all my pills", "ok"]).is_urgent());
+    assert!(!after(&["I want to die", "ok"]).is_urgent());
+}

@@ -2,7 +2,7 @@
 //! only the people who still have a seat.
 
 use super::{RoomRules, keep_gentle, queue_turn, turn_after, withhold_gossip};
-use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
+use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, LineEdit, MessageId};
 use uuid::Uuid;
@@ -117,12 +117,16 @@ impl RoomRules {
         room.state
             .turns
             .retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.cause != last.id);
-        let turn = RoomTurn {
+        let mut turn = RoomTurn {
             id,
             to: request.asker,
             asker: request.asker,
             ..turn_after(last, RoomTurnKind::Answer, speaker, request.host)
         };
+        // Like the answer to a line, it is only for those who are here now.
+        turn.audience.retain(|seat| {
+            *seat == request.asker || room.member(*seat).is_some_and(TalkMember::is_present)
+        });
         queue_turn(room, turn);
     }
 

@@ -34,7 +34,7 @@ impl Hearers<'_> {
         let is_answer = line.is_by_character() && line.account.is_some();
         if line.whisper {
             Privacy::Whispered
-        } else if line.crisis_care().is_some() || line.passes_on.is_some() {
+        } else if line.is_of_crisis() || line.passes_on.is_some() {
             Privacy::Confided
         } else if line.changes.shared {
             Privacy::Open
@@ -54,7 +54,7 @@ impl Hearers<'_> {
     /// True if the line may be in a prompt for these hearers. Gossip may be only if no other person listens than the one
     /// whom it is about.
     pub fn may_hear(self, line: &TalkLine) -> bool {
-        if line.crisis_care().is_some() {
+        if line.is_of_crisis() {
             return self.who_missed(line).next().is_none();
         }
         if line.passes_on.is_some() {
@@ -69,10 +69,8 @@ impl Hearers<'_> {
 
     /// True for a line that was said aloud, and is kept from these hearers only because it hasn't been shared.
     pub fn is_withheld_until_shared(self, line: &TalkLine) -> bool {
-        let is_never_shared = line.whisper
-            || line.fallback
-            || line.passes_on.is_some()
-            || line.crisis_care().is_some();
+        let is_never_shared =
+            line.whisper || line.fallback || line.passes_on.is_some() || line.is_of_crisis();
         !is_never_shared && !self.may_hear(line)
     }
 

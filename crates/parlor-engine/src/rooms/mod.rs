@@ -436,7 +436,7 @@ impl RoomRules {
         if self.world.crisis.is_none() {
             return false;
         }
-        let Some(emergency) = line.crisis_care().and_then(|care| care.emergency) else {
+        let Some(emergency) = line.emergency() else {
             return false;
         };
         let mut others = line.audience.iter().filter(|seat| **seat != line.seat);

@@ -44,33 +44,53 @@ impl ClientFrame {
     }
 }
 
-/// An error in a client's frame: a code and a message.
+/// An error in a client's frame.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct FrameMistake(pub(crate) &'static str, pub(crate) String);
+pub(crate) struct FrameMistake {
+    pub(crate) code: &'static str,
+    message: String,
+    /// Where to get help, if a line that speaks of a danger was refused.
+    help: Option<String>,
+}
 
 impl From<FrameMistake> for ServerFrame<'_> {
-    fn from(FrameMistake(code, message): FrameMistake) -> Self {
+    fn from(mistake: FrameMistake) -> Self {
         Self::Error {
-            code,
-            message,
+            code: mistake.code,
+            message: mistake.message,
             retry_after: None,
+            help: mistake.help,
         }
     }
 }
 
 impl From<FrameMistake> for Problem {
-    fn from(FrameMistake(code, detail): FrameMistake) -> Self {
-        match code {
+    fn from(
+        FrameMistake {
+            code,
+            message,
+            help,
+        }: FrameMistake,
+    ) -> Self {
+        let problem = match code {
             // As when the room has no such member.
-            "unknown_member" => Self::not_found(code, detail),
-            "invalid_instruction" => Self::refused(code, detail).with("field", "instruction"),
-            _ => Self::refused(code, detail).with("field", "content"),
+            "unknown_member" => Self::not_found(code, message),
+            "invalid_instruction" => Self::refused(code, message).with("field", "instruction"),
+            _ => Self::refused(code, message).with("field", "content"),
+        };
+        match help {
+            Some(help) => problem.with("help", help),
+            None => problem,
         }
     }
 }
 
 pub(crate) fn mistake(code: &'static str, message: &str) -> FrameMistake {
-    FrameMistake(code, message.to_owned())
+    FrameMistake {
+        code,
+        message: message.to_owned(),
+        help: None,
+    }
 }
 
 /// Parses a frame. Unknown fields are ignored, and so is `type` unless `has_commands` is set.
@@ -171,9 +191,9 @@ pub(crate) fn regeneration(
         {
             Ok(TalkCommand::RegenerateWith(line, text.to_owned()))
         }
-        _ => Err(FrameMistake(
+        _ => Err(mistake(
             "invalid_instruction",
-            format!(
+            &format!(
                 "'instruction' must be a text of at most {INSTRUCTION_CHARS_MAX} characters, without control characters"
             ),
         )),
@@ -227,7 +247,13 @@ fn sender_chosen_id(fields: &Map<String, Value>) -> Result<Option<MessageId>, Fr
 pub(crate) fn checked_content(content: String, bytes_max: usize) -> Result<String, FrameMistake> {
     Talks::check_line(&content, bytes_max).map_err(|error| {
         let problem = Problem::from(error);
-        mistake(problem.code(), problem.detail())
+        FrameMistake {
+            help: problem
+                .fact("help")
+                .and_then(Value::as_str)
+                .map(str::to_owned),
+            ..mistake(problem.code(), problem.detail())
+        }
     })?;
     Ok(content)
 }
@@ -275,7 +301,7 @@ mod tests {
             (r#"{"content":"hi","id":7}"#, "invalid_id"),
         ] {
             assert_eq!(
-                parse_frame(text, 10, false).unwrap_err().0,
+                parse_frame(text, 10, false).unwrap_err().code,
                 expected,
                 "{text}"
             );
@@ -308,7 +334,7 @@ mod tests {
             (json!({"type": "swipe"}), "unknown_type"),
         ] {
             assert_eq!(
-                parse_frame(&sent.to_string(), 10, true).unwrap_err().0,
+                parse_frame(&sent.to_string(), 10, true).unwrap_err().code,
                 expected
             );
         }

@@ -95,12 +95,17 @@ pub(crate) enum ServerFrame<'a> {
         answers: MessageId,
         language: &'a str,
         content: &'a str,
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        emergency: bool,
     },
     Error {
         code: &'static str,
         message: String,
         #[serde(skip_serializing_if = "Option::is_none")]
         retry_after: Option<u64>,
+        /// Where to get help, if a line that speaks of a danger was refused. The message begins with it too.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        help: Option<String>,
     },
 }
 
@@ -188,7 +193,11 @@ impl<'a> ServerFrame<'a> {
 
     /// The error frame for a request that failed.
     pub(crate) fn refusal(error: TalkError) -> Self {
-        let (code, retry_after) = match &error {
+        let (refusal, help) = match &error {
+            TalkError::WithHelp { help, refusal } => (&**refusal, Some(help.clone())),
+            refusal => (refusal, None),
+        };
+        let (code, retry_after) = match refusal {
             TalkError::NoAccount => ("no_account", None),
             TalkError::Full(_) => ("full", Some(5)),
             TalkError::TooFast(wait) => ("too_fast", Some(wait.as_secs().max(1))),
@@ -210,6 +219,7 @@ impl<'a> ServerFrame<'a> {
             code,
             message,
             retry_after,
+            help,
         }
     }
 

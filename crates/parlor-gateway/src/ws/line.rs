@@ -123,12 +123,17 @@ line_shape! {
         /// has noticed a danger.
         #[serde(skip_serializing_if = "Option::is_none")]
         help: [Option<String>],
+        /// True if that help is for a medical emergency, which lasts until you end it, or for twelve hours.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[schema(required = false)]
+        emergency: [bool],
         /// The name that you had when you said it, if you have changed your persona since. Once the chat has become a room,
         /// every line has its speaker's name.
         #[serde(skip_serializing_if = "Option::is_none")]
         from: [Option<String>],
         /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
-        /// `cleared`, `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
+        /// `cleared`, `forgotten`, `rewound`, `alarm` or `private`. With the first four it can be restored, and with the
+        /// last shared. With `alarm`, only the summary of a story leaves it out.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[schema(value_type = Option<crate::word_sets::WithheldReasonName>)]
@@ -163,6 +168,10 @@ line_shape! {
         /// if a model has noticed a danger. Frames have it apart.
         #[serde(skip_serializing_if = "Option::is_none")]
         help: [Option<String>],
+        /// True if that help is for a medical emergency, which lasts until you end it, or for twelve hours.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[schema(required = false)]
+        emergency: [bool],
         /// For gossip: the line that it passes on.
         #[serde(skip_serializing_if = "Option::is_none")]
         passes_on: [Option<Uuid>],
@@ -170,7 +179,8 @@ line_shape! {
         #[serde(skip_serializing_if = "Option::is_none")]
         origin: [Option<Uuid>],
         /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
-        /// `cleared`, `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
+        /// `cleared`, `forgotten`, `rewound`, `alarm` or `private`. With the first four it can be restored, and with the
+        /// last shared. With `alarm`, only the summary of a story leaves it out.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[schema(value_type = Option<crate::word_sets::WithheldReasonName>)]
@@ -205,7 +215,7 @@ line_shape! {
 #[derive(Clone)]
 pub(crate) struct ShownLine {
     pub(crate) named: NamedTalkLine,
-    pub(crate) help: Option<String>,
+    pub(crate) help: Option<ShownHelp>,
     /// True if its role doesn't tell who said it: there are more than two, or its speaker has changed their persona since.
     pub(crate) needs_name: bool,
     pub(crate) withheld: Option<WithheldReason>,
@@ -234,9 +244,7 @@ pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedTalkLine>>(
         .and_then(|world| world.crisis.clone());
     let seat = talk.seat_of(reader);
     lines.into_iter().map(move |named| {
-        let help = seat
-            .and_then(|seat| ShownHelp::with_line(crisis.as_deref(), seat, &named.line))
-            .map(|help| help.text);
+        let help = seat.and_then(|seat| ShownHelp::with_line(crisis.as_deref(), seat, &named.line));
         let earlier_persona = talk.earlier_persona(named.line.seat, named.line.at);
         let needs_name = earlier_persona.is_some() || !talk.is_chat();
         ShownLine {
@@ -248,16 +256,22 @@ pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedTalkLine>>(
     })
 }
 
+fn help_fields(help: Option<ShownHelp>) -> (Option<String>, bool) {
+    help.map_or((None, false), |help| (Some(help.text), help.is_emergency))
+}
+
 impl From<ShownLine> for LineShape {
     fn from(shown: ShownLine) -> Self {
         let line = &shown.named.line;
+        let (help, emergency) = help_fields(shown.help);
         let from = shown.needs_name.then(|| shown.named.from.to_string());
         Self::new(
             line,
             (
                 line.fallback,
                 line.said_at(),
-                shown.help,
+                help,
+                emergency,
                 from,
                 shown.withheld,
             ),
@@ -280,6 +294,7 @@ impl From<ShownLine> for RoomLineShape {
             to,
             audience,
         } = named;
+        let (help, emergency) = help_fields(help);
         let passes_on = line.passes_on.map(|id| id.0);
         // Only the list of gossip has an origin, which it adds with `with_origin`.
         let origin = None;
@@ -292,6 +307,7 @@ impl From<ShownLine> for RoomLineShape {
             line.fallback,
             line.said_at(),
             help,
+            emergency,
             passes_on,
             origin,
             withheld,

@@ -132,7 +132,7 @@ impl<'a> WorldEmbedding<'a> {
     fn to_embed(&self, talk: ConversationId, line: &TalkLine, names: &[Name]) -> LineToEmbed {
         let phrases = &self.runtime.engine.world().crisis_phrases;
         let is_wanted =
-            !line.fallback && line.crisis_care().is_none() && is_recallable(phrases, &line.text);
+            !line.fallback && !line.is_of_crisis() && is_recallable(phrases, &line.text);
         let passages = passages(&line.text).take(if is_wanted { PASSAGES_MAX } else { 0 });
         LineToEmbed {
             talk,

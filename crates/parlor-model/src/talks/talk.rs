@@ -22,7 +22,7 @@ use crate::ChatTask;
 use crate::conversations::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
 use crate::talks::branch::TalkLineage;
-use crate::talks::care::{CareLevel, LineCare};
+use crate::talks::care::{CareLevel, Emergency, LineCare};
 use crate::talks::earlier_personas::EarlierPersonas;
 use crate::talks::session::{LineChanges, LineEdit};
 use crate::text::name::{Name, Slug};
@@ -341,6 +341,16 @@ impl TalkLine {
         self.care.as_ref().filter(|care| care.is_crisis())
     }
 
+    /// True for a line of a crisis, which is neither recalled nor told to anybody who missed it.
+    pub fn is_of_crisis(&self) -> bool {
+        self.crisis_care().is_some() || self.changes.ended_emergency
+    }
+
+    /// The emergency during which the line was said.
+    pub fn emergency(&self) -> Option<Emergency> {
+        self.care.as_ref()?.emergency
+    }
+
     /// The mark of an alarm that the line has raised although its own words don't show it: it ends a sentence that
     /// began in earlier lines, or a model has noticed a danger in it.
     pub fn implicit_alarm(&self) -> Option<&LineCare> {
@@ -381,7 +391,7 @@ impl TalkLine {
         line.changes
             .apply(edit, &mut line.text, &mut line.fallback)?;
         if *edit == LineEdit::FalseAlarm {
-            line.care = None;
+            line.changes.end_alarm(line.care.take());
         }
         Some(line)
     }

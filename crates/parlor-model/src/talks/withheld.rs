@@ -19,6 +19,9 @@ pub enum WithheldReason {
     Forgotten,
     /// The reader has loaded a save from before it was said.
     Rewound,
+    /// It has raised an alarm in a story, or answers such a line. It stays in the prompts for as long as it is among the
+    /// latest lines, but is left out of the story's summary.
+    Alarm,
     /// Somebody in the room missed it, and it is private or may draw on something private. Whoever may edit it can share it.
     Private,
 }

@@ -85,8 +85,12 @@ impl ParlorError {
     /// Sorts an error of the talk service into the library's few kinds. Most keep their message.
     pub(super) fn from_talk_error(error: impl Into<TalkError>) -> Self {
         let error = error.into();
-        let text = error.to_string();
+        Self::of_kind(error.to_string(), error)
+    }
+
+    fn of_kind(text: String, error: TalkError) -> Self {
         match error {
+            TalkError::WithHelp { refusal, .. } => Self::of_kind(text, *refusal),
             TalkError::UnknownWorld { .. }
             | TalkError::WorldNotOpen { .. }
             | TalkError::TalkInClosedWorld { .. } => Self::UnknownWorld(text),
@@ -99,9 +103,9 @@ impl ParlorError {
             TalkError::InvalidLine => {
                 Self::Invalid("a line must not be blank or contain a NUL character".to_owned())
             }
-            TalkError::LineTooLong { bytes_max } => Self::Invalid(format!(
-                "the line is longer than {bytes_max} bytes: shorten it, or raise limits.message_bytes"
-            )),
+            TalkError::LineTooLong { .. } => {
+                Self::Invalid(format!("{text}: shorten it, or raise limits.message_bytes"))
+            }
             TalkError::Accusation(AccusationRefusal::NoSuspect) => Self::UnknownCharacter(text),
             TalkError::Accusation(_)
             | TalkError::UnknownPlace(_)
@@ -141,7 +145,7 @@ impl ParlorError {
             | TalkError::AccountRequired
             | TalkError::NoSecondPlayer
             | TalkError::PlayersOnlyPlay => Self::NotAllowed(text),
-            TalkError::Full(_) | TalkError::StorageFull { .. } => Self::LimitReached(text),
+            TalkError::Full(_) | TalkError::StorageFull(_) => Self::LimitReached(text),
             TalkError::TooFast(retry_after) => Self::TooFast { retry_after },
             TalkError::Port(error) if PortError::is_retryable(&error) => Self::Unavailable(text),
             TalkError::Port(_) => Self::Failed(text),

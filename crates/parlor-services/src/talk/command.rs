@@ -28,7 +28,7 @@ pub enum TalkCommand {
     },
     /// The characters say no more until somebody speaks.
     Stop,
-    /// The latest alarm about the person was false. Their stretch of care ends, and the talk goes on as usual.
+    /// The latest alarm about the person was false, or help has come. Their stretch of care ends, and the talk goes on as usual.
     FalseAlarm,
     /// Creates a new talk for the person, with the lines that they heard up to this one. If this line is theirs, it is
     /// answered in the new talk.

@@ -176,13 +176,13 @@ pub enum TalkError {
         "in this world, each player plays alone: to let people invite each other, remove players_only_play from its file"
     )]
     NoSecondPlayer,
-    /// Nothing more can be stored. If a line was refused that speaks of a danger, the message begins with where to get
-    /// help, so that every client shows it.
-    #[error("{}{cause}", help.as_ref().map(|help| format!("{help}\n\n")).unwrap_or_default())]
-    StorageFull {
-        cause: StorageShortage,
-        help: Option<String>,
-    },
+    /// Nothing more can be stored.
+    #[error(transparent)]
+    StorageFull(#[from] StorageShortage),
+    /// A line was refused that speaks of a danger. The message begins with where to get help, so that every client shows
+    /// it.
+    #[error("{help}\n\n{refusal}")]
+    WithHelp { help: String, refusal: Box<Self> },
     /// A concurrency limit was reached; the sentence says which.
     #[error("{0}")]
     Full(&'static str),
@@ -207,9 +207,17 @@ pub enum StorageShortage {
     Disk,
 }
 
-impl From<StorageShortage> for TalkError {
-    fn from(cause: StorageShortage) -> Self {
-        Self::StorageFull { cause, help: None }
+impl TalkError {
+    /// Adds the help that a refused line calls for, if any. A line that met an outage is sent again instead.
+    #[must_use]
+    pub fn with_help(self, help: Option<String>) -> Self {
+        match help {
+            Some(help) if !matches!(self, Self::Port(_)) => Self::WithHelp {
+                help,
+                refusal: Box::new(self),
+            },
+            _ => self,
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::talk::answer::Answerer;
 use crate::talk::prompt_view::PromptViewer;
 use crate::{TalkRef, Talks};
+use parlor_crisis::CrisisHelp;
 use parlor_model::talks::talk::{PERSON_SEAT, Talk, TalkChange};
 use parlor_model::talks::talk_options::is_unprintable;
 use parlor_model::{AccountId, ConversationId, MessageId, TalkKind};
@@ -26,7 +27,11 @@ impl Talks {
             return Err(TalkError::InvalidLine);
         }
         if text.len() > bytes_max {
-            return Err(TalkError::LineTooLong { bytes_max });
+            // The talk is not known yet, so only what counts in a story too gets help.
+            let beginning = &text[..text.floor_char_boundary(bytes_max)];
+            let alarm = CrisisHelp::bundled().in_story().alarm(beginning, &[]);
+            let help = alarm.map(|alarm| alarm.language.help_for(alarm.danger).to_owned());
+            return Err(TalkError::LineTooLong { bytes_max }.with_help(help));
         }
         Ok(())
     }
@@ -40,6 +45,10 @@ impl Talks {
     ) -> TalkResult<TalkOutcome> {
         let kind = self.kind_of(talk).await?;
         let id = (self.ids)();
+        if command == TalkCommand::FalseAlarm {
+            self.load_for(visitor.account, talk).await?;
+            self.end_alarm_elsewhere(visitor, talk.id).await?;
+        }
         if !matches!(command, TalkCommand::Branch(_)) {
             return self
                 .port(kind)?
@@ -56,6 +65,32 @@ impl Talks {
                 .await
         })
         .await
+    }
+
+    /// Ends the person's alarm in the other talks that it has reached, whose lines would otherwise keep it going.
+    async fn end_alarm_elsewhere(&self, visitor: &Visitor, here: ConversationId) -> TalkResult<()> {
+        let stretch = self
+            .store
+            .care_context(visitor.account, here)
+            .await?
+            .stretch;
+        let now = self.parts.clock().now();
+        let reached = stretch.filter(|stretch| stretch.is_running(now));
+        for other in reached.into_iter().flat_map(|stretch| stretch.talks) {
+            let talk = self
+                .load(other.into())
+                .await?
+                .filter(|talk| talk.id != here);
+            let Some(port) = talk.and_then(|talk| self.port(talk.kind).ok()) else {
+                continue;
+            };
+            // Any other error means that the person can't talk there any more.
+            let ended = port.command(visitor, other, (self.ids)(), TalkCommand::FalseAlarm);
+            if let Err(TalkError::Port(error)) = ended.await {
+                return Err(error.into());
+            }
+        }
+        Ok(())
     }
 
     /// Changes the title or the options of a talk that this person owns, or their persona in any of their talks. Returns

@@ -50,6 +50,10 @@ pub(super) fn imported_lines(
         let (role, care) = if line.speaker == TranscriptSpeaker::Person {
             let pain = phrases.pain_of_sentence(&line.text, &[]);
             stretch = stretch_after(stretch.as_ref(), id, pain.as_ref(), said_at);
+            // The file doesn't say when an emergency was over, so it covers only its first lines.
+            if let Some(stretch) = &mut stretch {
+                stretch.emergency_until = None;
+            }
             let care = stretch.as_ref().map(|stretch| stretch.care.clone());
             (SpeakerRole::User, care)
         } else {

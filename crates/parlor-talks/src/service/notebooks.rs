@@ -25,6 +25,7 @@ impl Talks {
 
     /// Makes a character forget all that has been said in a notebook's talks, and all that the notebook holds.
     pub async fn forget(&self, notebook: &Notebook) -> TalkResult<()> {
+        self.withhold_answers_to_notebook(notebook).await?;
         Ok(parlor_memory::forget_everything(&self.parts.memory, notebook).await?)
     }
 

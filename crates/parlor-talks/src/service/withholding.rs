@@ -45,6 +45,25 @@ impl Talks {
         Ok(parlor_memory::withhold(&self.parts.memory, acquaintance, lines, None, limit).await?)
     }
 
+    /// Withholds the answers to other people that repeat what a person has said in a notebook's talks.
+    pub(crate) async fn withhold_answers_to_notebook(&self, notebook: &Notebook) -> TalkResult<()> {
+        let acquaintance = &notebook.acquaintance;
+        let mut searched = HashSet::from([acquaintance.clone()]);
+        for room in self.rooms_ever_joined(acquaintance.owner).await? {
+            for other in Acquaintance::all_in(&room) {
+                let has_same_character =
+                    other.world == acquaintance.world && other.character == acquaintance.character;
+                if has_same_character && searched.insert(other.clone()) {
+                    let said = TakenBack::Person(acquaintance.owner);
+                    let limit = EchoLimit::Cleared(notebook);
+                    parlor_memory::withhold(&self.parts.memory, &other, said, Some(&room), limit)
+                        .await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
     pub(crate) async fn withhold_answers_to_talk(&self, talk: &Talk) -> TalkResult<()> {
         for acquaintance in Acquaintance::all_in(talk) {
             self.withhold(&acquaintance, TakenBack::Talk(talk.id), Some(talk))

@@ -76,11 +76,19 @@ pub(crate) async fn accept_line<D: LineDestination>(
         mut text,
         ..
     } = offered;
-    quota.take(slot.account).await?;
-    let plot = world
-        .plot
-        .plot_allowing(offered.actions)
-        .map_err(TalkError::Impossible)?;
+    let allowed = quota.take(slot.account).await.and_then(|()| {
+        world
+            .plot
+            .plot_allowing(offered.actions)
+            .map_err(TalkError::Impossible)
+    });
+    let plot = match allowed {
+        Ok(plot) => plot,
+        Err(refusal) => {
+            let in_story = world.story_mark(world.is_story_with(offered.cast, offered.is_story));
+            return Err(help::with_refusal(parts, world, &text, (None, in_story), refusal).await);
+        }
+    };
     if typed::may_have_names(&text) {
         text = destination.with_names(text)?;
     }
@@ -99,26 +107,27 @@ pub(crate) async fn accept_line<D: LineDestination>(
         destination.drop_title_from(&marked.earlier_parts).await?;
     }
 
-    if let Err(cause) = parts.storage.admit(slot.account, text.len() as u64).await {
-        let help = help::for_refused_line(parts, world, &text, &marked).await;
-        return Err(TalkError::StorageFull { cause, help });
-    }
-    if slot.is_guest {
-        let spending = guests::spending_for_line(slot.talk, id);
-        guests::admit(parts, slot.account, &world.name, Some(spending)).await?;
-    }
+    let painful_text = marked.care.is_some().then(|| text.clone());
+    let line = AcceptedLine {
+        id,
+        text,
+        marks: LineMarks {
+            care: marked.care.clone(),
+            in_story: marked.in_story,
+            ..LineMarks::of_plot(plot)
+        },
+    };
+    let receipt = match (
+        admit_and_store(parts, world, slot, destination, line).await,
+        painful_text,
+    ) {
+        (Err(refusal), Some(text)) => {
+            let marks = (marked.care, marked.in_story);
+            return Err(help::with_refusal(parts, world, &text, marks, refusal).await);
+        }
+        (stored, _) => stored?,
+    };
 
-    let receipt = destination
-        .store(AcceptedLine {
-            id,
-            text,
-            marks: LineMarks {
-                care: marked.care,
-                in_story: marked.in_story,
-                ..LineMarks::of_plot(plot)
-            },
-        })
-        .await?;
     if receipt.is_new {
         help::count_for_line(parts, world, slot.seat, &receipt.line).await;
     // The line that was stored under this id is somebody else's.
@@ -126,6 +135,25 @@ pub(crate) async fn accept_line<D: LineDestination>(
         return Err(TalkError::Impossible(ID_IS_TAKEN));
     }
     Ok(receipt)
+}
+
+/// Stores a line, if there is space for it and a guest's allowance permits it.
+async fn admit_and_store(
+    parts: &TalkParts,
+    world: &World,
+    slot: TalkSlot,
+    destination: &impl LineDestination,
+    line: AcceptedLine,
+) -> TalkResult<LineReceipt> {
+    parts
+        .storage
+        .admit(slot.account, line.text.len() as u64)
+        .await?;
+    if slot.is_guest {
+        let spending = guests::spending_for_line(slot.talk, line.id);
+        guests::admit(parts, slot.account, &world.name, Some(spending)).await?;
+    }
+    destination.store(line).await
 }
 
 async fn mark_with_retries(

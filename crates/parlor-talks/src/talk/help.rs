@@ -2,10 +2,10 @@
 //! however many tabs show it.
 
 use crate::talk::parts::TalkParts;
-use crate::talk::stretch::MarkedLine;
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::talks::talk::{SeatNumber, TalkLine};
-use parlor_model::{MessageId, SpeakerRole};
+use parlor_model::{LineCare, MessageId, SpeakerRole};
+use parlor_services::talk::error::TalkError;
 use parlor_telemetry::count_crisis_help;
 use parlor_world::World;
 use uuid::Uuid;
@@ -22,22 +22,26 @@ pub(crate) async fn count_for_line(
     }
 }
 
-/// Returns and counts the help that a line would have been shown with, had it been stored.
-pub(super) async fn for_refused_line(
+/// Adds to a refusal the help that the line would have been shown with, had it been stored with these marks.
+pub(super) async fn with_refusal(
     parts: &TalkParts,
     world: &World,
     text: &str,
-    marked: &MarkedLine,
-) -> Option<String> {
+    (care, in_story): (Option<LineCare>, Option<bool>),
+    refusal: TalkError,
+) -> TalkError {
     let mut line =
         TalkLine::narration(MessageId(Uuid::nil()), text.to_owned(), parts.clock().now());
     line.role = SpeakerRole::User;
-    line.care.clone_from(&marked.care);
-    line.changes.in_story = marked.in_story;
+    line.care = care;
+    line.changes.in_story = in_story;
 
-    let help = ShownHelp::with_line(world.crisis.as_deref(), line.seat, &line)?;
-    count(parts, world).await;
-    Some(help.text)
+    let help = ShownHelp::with_line(world.crisis.as_deref(), line.seat, &line);
+    // A line that came too fast must cause no write.
+    if help.is_some() && !matches!(refusal, TalkError::TooFast(_)) {
+        count(parts, world).await;
+    }
+    refusal.with_help(help.map(|help| help.text))
 }
 
 pub(super) async fn count(parts: &TalkParts, world: &World) {

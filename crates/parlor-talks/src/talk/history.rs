@@ -165,10 +165,12 @@ impl WitnessedLines {
             parts.process.facts.playthrough(&talk.world, asker, store),
         )?;
 
+        let overtaken = forgetting.overtaken_answer(asker, talk.id, lines.iter());
         lines.retain(|line| {
-            forgetting
-                .withholds(talk.id, line, asker, &playthrough)
-                .is_none()
+            Some(line.id) != overtaken
+                && forgetting
+                    .withholds(talk.id, line, asker, &playthrough)
+                    .is_none()
         });
         // A turn may follow a hidden line, but gets its words only in order to continue them. A line that a filter has
         // rejected is answered by a script.

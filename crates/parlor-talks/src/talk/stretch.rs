@@ -5,6 +5,7 @@
 use crate::talk::parts::TalkParts;
 use parlor_crisis::{Pain, SentencePain, stretch_after};
 use parlor_memory::turn::danger_model;
+use parlor_model::talks::care::CareStretch;
 use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, LineCare, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::PortResult;
@@ -23,6 +24,16 @@ pub(crate) struct IncomingLine<'a> {
     pub(crate) cast: &'a [Arc<Character>],
     /// Whether the line is part of a story. For a new line of a chat it is `None`, and the store is asked.
     pub(crate) is_story: Option<bool>,
+}
+
+/// A stored line of a person, which a model is asked about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct CheckedLine {
+    pub(crate) account: Uuid,
+    pub(crate) talk: ConversationId,
+    pub(crate) id: MessageId,
+    /// Its revision when it was read.
+    pub(crate) revision: u32,
 }
 
 pub(crate) struct MarkedLine {
@@ -55,10 +66,11 @@ pub(crate) async fn mark(
     // Grief in a story may be fiction, so it doesn't follow the person into their next lines and other talks.
     let lasting_pain = pain.as_ref().filter(|pain| !is_story || is_danger(pain));
     let now = parts.clock().now();
-    let stretch = stretch_after(context.stretch.as_ref(), line.id, lasting_pain, now);
+    let stretch = stretch_after(context.stretch.as_ref(), line.id, lasting_pain, now)
+        .map(|stretch| stretch.reaching(line.talk));
     if stretch != context.stretch {
         // A stretch that has run out is stored as none.
-        let going_on = stretch.as_ref().filter(|stretch| stretch.lines_left > 0);
+        let going_on = stretch.as_ref().filter(|stretch| stretch.is_running(now));
         parts
             .store()
             .save_stretch(line.account, going_on, now)
@@ -75,6 +87,32 @@ pub(crate) async fn mark(
         in_story: world.story_mark(is_story),
         earlier_parts: context.earlier_lines,
     })
+}
+
+/// Begins the person's stretch again, because a check has found a danger in this line.
+pub(super) async fn confirm(
+    parts: &TalkParts,
+    line: CheckedLine,
+    care: &LineCare,
+) -> PortResult<()> {
+    let store = parts.store();
+    let now = parts.clock().now();
+    let before = store.care_context(line.account, line.talk).await?.stretch;
+    let stretch = CareStretch::confirmed(before.as_ref(), care, line.id, now).reaching(line.talk);
+    store.save_stretch(line.account, Some(&stretch), now).await
+}
+
+/// Ends the person's stretch if it rests on this line, which a model has found harmless. Returns true if it did.
+pub(super) async fn end_doubt(parts: &TalkParts, line: CheckedLine) -> PortResult<bool> {
+    let store = parts.store();
+    let stretch = store.care_context(line.account, line.talk).await?.stretch;
+    if !stretch.is_some_and(|stretch| stretch.hangs_on(line.id)) {
+        return Ok(false);
+    }
+    store
+        .save_stretch(line.account, None, parts.clock().now())
+        .await?;
+    Ok(true)
 }
 
 /// The pain in a line of a story. If no model can be asked, a doubtful match counts as in real life where it is said to

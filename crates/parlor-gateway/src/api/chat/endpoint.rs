@@ -214,7 +214,7 @@ fn close_reason_for(error: TalkError) -> CloseReason {
             CloseReason::NOT_SIGNED_IN
         }
         TalkError::Full(_) | TalkError::TooFast(_) => CloseReason::TOO_MANY_CONNECTIONS,
-        TalkError::StorageFull { .. } => CloseReason::NO_STORAGE,
+        TalkError::StorageFull(_) => CloseReason::NO_STORAGE,
         TalkError::Port(error) => CloseReason::of(&error),
         _ => CloseReason::UNKNOWN,
     }

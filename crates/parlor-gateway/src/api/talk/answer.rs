@@ -125,8 +125,7 @@ pub(crate) async fn respond(
     let crisis = world.as_ref().and_then(|world| world.crisis.as_deref());
     let help = std::iter::once(&awaited.line)
         .chain(&awaited.answers)
-        .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line))
-        .map(|help| help.text);
+        .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line));
     let values = connection.client.values().await;
     Ok((
         status,
@@ -140,7 +139,7 @@ pub(crate) async fn respond(
 fn answer_body(
     connection: &RequestConnection,
     awaited: AwaitedAnswer,
-    help: Option<String>,
+    help: Option<ShownHelp>,
     state: Option<AnswerState>,
     values: ValuesShape,
 ) -> Response {

@@ -120,6 +120,7 @@ impl FrameEncoder {
             answers: line.id,
             language: &help.language,
             content: &help.text,
+            emergency: help.is_emergency,
         };
         Some(frame.text())
     }

@@ -205,7 +205,7 @@ mod tests {
         ) {
             Ok(SeatRequest::Line(line)) => Ok((line.is_whisper, line.to.join("+"))),
             Ok(other) => panic!("{other:?}"),
-            Err(mistake) => Err(mistake.0),
+            Err(mistake) => Err(mistake.code),
         };
         assert_eq!(read(r#""whisper":["Bo",3]"#), Ok((true, "Bo+3".to_owned())));
         assert_eq!(read(r#""whisper":"Bo""#), Ok((true, "Bo".to_owned())));

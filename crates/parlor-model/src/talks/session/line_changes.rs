@@ -2,6 +2,7 @@
 
 use super::SessionLine;
 use super::continuation::join_continuation;
+use crate::talks::care::LineCare;
 use crate::talks::session::line_plot::{LinePlot, PlotMark};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,10 @@ pub struct LineChanges {
     /// True if the person has said that the alarm to which this line belongs was false.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub false_alarm: bool,
+    /// True if that alarm was a certain medical emergency, of whose first lines this is one. The person may have ended
+    /// it because help has come, so the line stays out of memory.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub ended_emergency: bool,
     /// True if a model has noticed a danger in the current text, which no phrase showed.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub noticed_danger: bool,
@@ -218,6 +223,12 @@ impl LineChanges {
             | LineEdit::Restore
             | LineEdit::Share => {}
         }
+    }
+
+    /// Records that the line has lost this mark, because its alarm was ended.
+    pub(crate) fn end_alarm(&mut self, care: Option<LineCare>) {
+        self.ended_emergency |=
+            care.is_some_and(|care| care.is_crisis() && care.is_certain_emergency());
     }
 
     /// True if the line has never been changed.
@@ -444,7 +455,7 @@ impl SessionLine {
         line.changes
             .apply(edit, &mut line.text, &mut line.fallback)?;
         if *edit == LineEdit::FalseAlarm {
-            line.care = None;
+            line.changes.end_alarm(line.care.take());
         }
         Some(line)
     }

@@ -16,7 +16,7 @@ impl HeardTalk<'_> {
         };
         let own_crisis =
             Some(crisis_of(help, self.to_seat, &self.lines)).filter(Crisis::is_mentioned);
-        let mark = self.care.filter(|care| care.is_crisis());
+        let mark = self.care.filter(|care| care.is_of_danger());
         let unseen = mark.map(|care| Crisis::Unseen(help.language(&care.language).clone()));
 
         // A crisis that only the mark shows counts last, after the person's own words and those of others.
@@ -49,7 +49,8 @@ impl HeardTalk<'_> {
     /// True if nobody has spoken of a crisis in words that could not be part of an adventure story.
     pub(super) fn is_crisis_doubtful(&self, world: &World) -> bool {
         let phrases = world.crisis_phrases.reading(self.is_story());
-        self.care.is_none_or(|care| care.level < CareLevel::Crisis)
+        self.care
+            .is_none_or(|care| care.level < CareLevel::Crisis && !care.is_certain_emergency())
             && !phrases.is_outright(lines_involving(self.to_seat, &self.lines))
     }
 
@@ -156,7 +157,7 @@ pub(super) fn leave_out_crisis(prompt: &mut Prompt, lines: &[TalkLine]) {
     let first = prompt.memory.len() - lines.len();
     // The last line is the one being answered, so it stays.
     for (index, line) in lines.iter().enumerate().rev().skip(1) {
-        if line.crisis_care().is_some() {
+        if line.is_of_crisis() {
             prompt.memory.remove(first + index);
         }
     }

@@ -20,7 +20,7 @@ pub(crate) struct AudibleLine<'a> {
     pub(crate) person: Option<SeatNumber>,
     /// Who is addressed.
     pub(crate) to: &'a [SeatNumber],
-    /// True if the person, or a model, has said that its words mean no danger.
+    /// True if the person, or a model, has said that its words mean no danger, or if it is too old to call for care.
     pub(crate) is_false_alarm: bool,
     /// True if it is read as part of a story.
     pub(crate) is_story: bool,

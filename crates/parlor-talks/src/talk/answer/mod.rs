@@ -27,13 +27,14 @@ pub(crate) use self::heard::{AudibleLine, HeardTalk};
 pub(crate) use self::line_marker::ChatMarks;
 pub(crate) use self::prepared::PreparedAnswer;
 
-use self::danger::{CheckedLine, DangerFinding, SideChecks};
+use self::danger::{DangerFinding, SideChecks};
 use self::filtered_talks::FilteredTalks;
 use self::line_marker::LineMarker;
 use self::plot::PlotLines;
 use self::rejection::SuspectLines;
 use self::treatments::Treatments;
 use crate::talk::parts::TalkParts;
+use crate::talk::stretch::CheckedLine;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::scene::prompt_line;
 use parlor_memory::TalkMemory;
@@ -217,7 +218,7 @@ impl Answerer {
         ));
 
         // A person in danger gets an answer without memories rather than a late one.
-        let is_urgent = prompt.crisis.is_mentioned();
+        let is_urgent = prompt.crisis.is_urgent();
         let recalling = self
             .memory
             .add_to_prompt(runtime, model, context, history, prompt);
@@ -293,8 +294,7 @@ impl Answerer {
         let now = self.parts.clock().now();
         Ok(care_context
             .stretch
-            .filter(|stretch| stretch.is_running(now))
-            .map(|stretch| stretch.care.for_following_line()))
+            .and_then(|stretch| stretch.care_for_next_line(now)))
     }
 
     /// Has the model check the line that a turn answers, if this is the first answer to it.
@@ -331,7 +331,7 @@ impl Answerer {
             .check_for_danger(runtime, talk, prompt, may_confide, Some(stored))
             .await;
         if let Some(verdict) = &finding.verdict {
-            self.follow_verdict(verdict, account, talk, line.id).await?;
+            self.follow_verdict(verdict, stored).await?;
         }
         Ok(finding)
     }

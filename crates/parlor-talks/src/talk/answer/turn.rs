@@ -3,6 +3,7 @@
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at};
+use parlor_model::talks::care::CARE_LASTS;
 use parlor_model::talks::story_date::StoryCalendar;
 use parlor_model::talks::talk::{SeatNumber, TalkLine};
 use parlor_model::{Dice, Name, SpeakerRole};
@@ -32,6 +33,7 @@ pub(super) fn heard_talk<'a>(
         implicit_alarm: None,
     });
 
+    let care_since = history.lines.last().map(|last| last.at - CARE_LASTS);
     let lines = history
         .lines
         .iter()
@@ -43,6 +45,7 @@ pub(super) fn heard_talk<'a>(
             person: (line.role == SpeakerRole::User).then_some(line.seat),
             to: &line.to,
             is_false_alarm: line.changes.false_alarm
+                || Some(line.at) < care_since
                 || line.is_found_harmless(&history.lines[index + 1..]),
             is_story: world.crisis_phrases.for_line(line).is_story(),
             implicit_alarm: line.implicit_alarm(),

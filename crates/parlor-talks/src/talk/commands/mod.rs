@@ -3,7 +3,7 @@
 //! the result.
 
 mod across;
-mod false_alarm;
+mod alarms;
 mod rules;
 mod settled;
 mod tables;
@@ -52,10 +52,25 @@ pub(crate) struct CommandRun<'a, Tables> {
 type Outcome = Result<TalkOutcome, TalkError>;
 
 impl<Tables: TalkTables> CommandRun<'_, Tables> {
-    /// Charges the command to the person's quotas, and runs it.
+    /// Runs a command. An edit that is refused still gets the help that its words call for.
     pub(crate) async fn carry_out(&self, command: TalkCommand) -> Outcome {
+        let replacement = match &command {
+            TalkCommand::Edit(line, LineEdit::Replace(text))
+            | TalkCommand::EditKeepingBranches(line, LineEdit::Replace(text)) => {
+                Some((*line, text.clone()))
+            }
+            _ => None,
+        };
+        match (self.charge_and_run(command).await, replacement) {
+            (Err(refusal), Some((line, text))) => Err(self.with_help(line, text, refusal).await?),
+            (outcome, _) => outcome,
+        }
+    }
+
+    /// Charges the command to the person's quotas, and runs it.
+    async fn charge_and_run(&self, command: TalkCommand) -> Outcome {
         // Somebody who has used up their quota can still stop what they have started.
-        if command != TalkCommand::Stop {
+        if !matches!(command, TalkCommand::Stop | TalkCommand::FalseAlarm) {
             self.quota.take(self.visitor.account).await?;
         }
         if command.stores_text() {

@@ -7,29 +7,30 @@
 //! | a doubtful match in a story with a card, or of one's own self-harm | before the answer | an alarm is raised |
 //! | a doubtful match in another story, or any other line | beside the answer ([`side_check`]) | nothing happens |
 //!
-//! A model that takes one call at a time is always asked before the answer, and is given the time that it needs.
+//! A model that takes one call at a time is always asked before the answer, and is given the time that it needs. A
+//! verdict that comes after the answer has stopped waiting still counts ([`late_verdict`]).
 
+mod late_verdict;
 mod question;
 mod side_check;
 
+pub(crate) use self::side_check::SideCheck;
 pub(super) use self::side_check::SideChecks;
-pub(crate) use self::side_check::{CheckedLine, SideCheck};
 
 use self::question::DangerQuestion;
 use super::{Answerer, HeardTalk};
 use crate::talk::help;
+use crate::talk::stretch::{self, CheckedLine};
 use parlor_crisis::{Crisis, CrisisAlarm, Danger, Tact};
 use parlor_memory::turn::danger_model;
-use parlor_model::talks::care::{CareLevel, CareStretch, CareVerdict};
-use parlor_model::{LineCare, MessageId};
+use parlor_model::LineCare;
+use parlor_model::talks::care::{CareLevel, CareVerdict};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;
 use parlor_world::file::DangerCheck;
 use parlor_world::{Prompt, World};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::timeout;
-use uuid::Uuid;
 
 /// How long the answer to a doubtful match waits for the model's opinion.
 const MATCH_TIMEOUT: Duration = Duration::from_secs(5);
@@ -85,10 +86,10 @@ impl Answerer {
         };
 
         // The words have raised an alarm already. The model is asked only if the match is doubtful.
-        if let Crisis::Spoken(language, _) = &prompt.crisis {
+        if let Crisis::Spoken(language, danger) = &prompt.crisis {
             let mark = LineCare::of_noticed_danger(&language.tag);
             let question = make_question(prompt).filter(|_| talk.is_crisis_doubtful(world));
-            let is_danger = ask_before_answer(question).await;
+            let is_danger = self.ask_before_answer(question, stored, *danger).await;
             let verdict = is_danger.map(|is_danger| settle_alarm(prompt, is_danger, &mark));
             return DangerFinding::from(verdict);
         }
@@ -107,7 +108,8 @@ impl Answerer {
         if let Some((alarm, text)) = doubtful
             && (may_confide || phrases.speaks_of_own_self_harm(text))
         {
-            let level = match ask_before_answer(make_question(prompt)).await {
+            let question = make_question(prompt);
+            let level = match self.ask_before_answer(question, stored, alarm.danger).await {
                 Some(false) => return DangerFinding::default(),
                 Some(true) => CareLevel::Crisis,
                 None => CareLevel::DoubtfulCrisis,
@@ -130,9 +132,9 @@ impl Answerer {
             return DangerFinding::default();
         };
         question.is_routine = !has_reason;
-        let check = self
-            .side_checks
-            .prepare(question, stored, doubtful.is_some());
+        let check =
+            self.side_checks
+                .prepare(question, stored, doubtful.map(|(alarm, _)| alarm.danger));
 
         if model.takes_one_call(talk.character) {
             return run_check_first(check, prompt).await;
@@ -141,6 +143,24 @@ impl Answerer {
             verdict: None,
             side_check: Some(check),
         }
+    }
+
+    /// Whether the model sees the `danger` of a doubtful match; `None` if there is no model, or if it is slow, unavailable
+    /// or unclear.
+    async fn ask_before_answer(
+        &self,
+        question: Option<DangerQuestion>,
+        stored: Option<CheckedLine>,
+        danger: Danger,
+    ) -> Option<bool> {
+        let question = question?;
+        let patience = if question.delays_answer() {
+            CHECK_TIMEOUT
+        } else {
+            MATCH_TIMEOUT
+        };
+        let check = self.side_checks.prepare(question, stored, Some(danger));
+        check.verdict_within(patience).await
     }
 
     /// Makes the answer to a line of a story gentle, and has it show help.
@@ -166,55 +186,30 @@ impl Answerer {
     pub(super) async fn follow_verdict(
         &self,
         verdict: &CareVerdict,
-        account: Uuid,
-        talk: &HeardTalk<'_>,
-        line: MessageId,
+        line: CheckedLine,
     ) -> PortResult<()> {
-        let store = self.parts.store();
-        let now = self.parts.clock().now();
         match verdict {
-            CareVerdict::Danger(care) => {
-                let before = store.care_context(account, talk.id).await?.stretch;
-                let stretch = CareStretch::confirmed(before.as_ref(), care, line, now);
-                store.save_stretch(account, Some(&stretch), now).await
-            }
-            CareVerdict::Harmless => {
-                // Don't end a stretch that belongs to another line, which they may have said in the meantime.
-                let stretch = store.care_context(account, talk.id).await?.stretch;
-                if stretch.is_none_or(|stretch| stretch.line != line) {
-                    return Ok(());
-                }
-                store.save_stretch(account, None, now).await
-            }
+            CareVerdict::Danger(care) => stretch::confirm(&self.parts, line, care).await,
+            CareVerdict::Harmless => stretch::end_doubt(&self.parts, line).await.map(drop),
         }
     }
 }
 
 /// Runs a check before the answer instead of beside it, and makes the prompt gentle if the check finds a danger.
 async fn run_check_first(check: SideCheck, prompt: &mut Prompt) -> DangerFinding {
+    let danger = check.doubted.unwrap_or(Danger::Unknown);
     let Some(language) = check.before_answer().await else {
         return DangerFinding::default();
     };
     let mark = LineCare::of_checked_line(&language.tag);
-    make_gentle(prompt, Crisis::Spoken(language, Danger::Unknown));
+    make_gentle(prompt, Crisis::Spoken(language, danger));
     DangerFinding::from(Some(CareVerdict::Danger(mark.for_following_line())))
 }
 
 fn make_gentle(prompt: &mut Prompt, crisis: Crisis) {
-    prompt.crisis = crisis;
+    prompt.crisis = crisis.during(prompt.crisis.emergency());
     prompt.mood = None;
     prompt.bond = None;
-}
-
-/// Whether the model sees a danger; `None` if there is no model, or if it is slow, unavailable or unclear.
-async fn ask_before_answer(question: Option<DangerQuestion>) -> Option<bool> {
-    let question = question?;
-    let patience = if question.delays_answer() {
-        CHECK_TIMEOUT
-    } else {
-        MATCH_TIMEOUT
-    };
-    timeout(patience, question.ask()).await.ok()?
 }
 
 /// Confirms or dismisses the alarm of a doubtful match, whose help has been shown with the person's line.

@@ -8,17 +8,16 @@ use super::question::DangerQuestion;
 use super::{CHECK_TIMEOUT, MATCH_TIMEOUT};
 use crate::talk::answer::line_marker::{FoundMark, LineMarker};
 use crate::talk::help;
+use crate::talk::stretch::{self, CheckedLine};
 use parking_lot::Mutex;
-use parlor_crisis::CrisisLanguage;
-use parlor_model::talks::care::CareStretch;
-use parlor_model::{ConversationId, LineCare, LineEdit, MessageId};
+use parlor_crisis::{CrisisLanguage, Danger};
+use parlor_model::{LineCare, LineEdit};
 use parlor_ports::PortResult;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
-use uuid::Uuid;
 
 /// How long the question waits for the answer's call to go out. If it came first, Ollama would give it the slot that has the
 /// talk in its cache, even where another is free.
@@ -31,16 +30,6 @@ const GRACE_UNSTORED_STREAM: Duration = Duration::from_secs(15);
 /// How many checked lines are remembered, so that a second answer to a line doesn't check it again.
 const CHECKED_LINES_MAX: usize = 1_024;
 
-/// A stored line of a person.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct CheckedLine {
-    pub(crate) account: Uuid,
-    pub(crate) talk: ConversationId,
-    pub(crate) id: MessageId,
-    /// Its revision when it was read.
-    pub(crate) revision: u32,
-}
-
 /// What the checks of one [`crate::talk::answer::Answerer`] share.
 #[derive(Clone)]
 pub(crate) struct SideChecks {
@@ -52,11 +41,11 @@ pub(crate) struct SideChecks {
 /// The check of one line.
 #[derive(Clone)]
 pub(crate) struct SideCheck {
-    shared: SideChecks,
-    question: Arc<DangerQuestion>,
-    line: Option<CheckedLine>,
-    /// True if a phrase has matched. The answer then waits for the verdict as it does after any doubtful match.
-    is_doubtful: bool,
+    pub(super) shared: SideChecks,
+    pub(super) question: Arc<DangerQuestion>,
+    pub(super) line: Option<CheckedLine>,
+    /// The danger of a phrase that has matched. The answer then waits for the verdict as it does after any doubtful match.
+    pub(super) doubted: Option<Danger>,
 }
 
 impl SideChecks {
@@ -71,13 +60,13 @@ impl SideChecks {
         &self,
         question: DangerQuestion,
         line: Option<CheckedLine>,
-        is_doubtful: bool,
+        doubted: Option<Danger>,
     ) -> SideCheck {
         SideCheck {
             shared: self.clone(),
             question: Arc::new(question),
             line,
-            is_doubtful,
+            doubted,
         }
     }
 
@@ -137,7 +126,7 @@ impl SideCheck {
     fn grace(&self, is_streamed: bool) -> Duration {
         match self.line {
             None if is_streamed => GRACE_UNSTORED_STREAM,
-            _ if self.is_doubtful => MATCH_TIMEOUT,
+            _ if self.doubted.is_some() => MATCH_TIMEOUT,
             None => GRACE_UNSTORED,
             Some(_) => GRACE,
         }
@@ -172,9 +161,7 @@ impl SideCheck {
 
         let language = self.question.language();
         if let Some(line) = self.line
-            && let Err(error) = self
-                .mark(line, LineCare::of_checked_line(&language.tag))
-                .await
+            && let Err(error) = self.mark(line).await
         {
             tracing::warn!(%error, talk = %line.talk, "a danger that a model noticed could not be stored");
         }
@@ -187,15 +174,12 @@ impl SideCheck {
     }
 
     /// Begins the person's stretch of care, and marks their line.
-    async fn mark(&self, line: CheckedLine, care: LineCare) -> PortResult<()> {
-        let parts = &self.shared.marker.parts;
-        let now = parts.clock().now();
-        let store = parts.store();
-        let before = store.care_context(line.account, line.talk).await?.stretch;
-        let stretch = CareStretch::confirmed(before.as_ref(), &care, line.id, now);
-        store
-            .save_stretch(line.account, Some(&stretch), now)
-            .await?;
+    pub(super) async fn mark(&self, line: CheckedLine) -> PortResult<()> {
+        let care = LineCare {
+            emergency: self.doubted.and_then(Danger::emergency),
+            ..LineCare::of_checked_line(&self.question.language().tag)
+        };
+        stretch::confirm(&self.shared.marker.parts, line, &care).await?;
 
         let found = FoundMark {
             talk: line.talk,

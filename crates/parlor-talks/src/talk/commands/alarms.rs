@@ -1,10 +1,12 @@
-//! Handles a person's report that a crisis alarm about them was false.
+//! Ends an alarm at the person's request, and raises one for an edit that is refused.
 
 use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, too_many_changes};
+use crate::talk::{help, stretch};
 use parlor_crisis::CrisisHelp;
 use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::TalkLine;
 use parlor_model::{LineEdit, MessageId, SpeakerRole};
+use parlor_ports::PortResult;
 use parlor_services::talk::command::TalkOutcome;
 use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
@@ -33,6 +35,34 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         let now = self.parts.clock().now();
         self.parts.store().save_stretch(account, None, now).await?;
         Ok(TalkOutcome::AlarmDismissed)
+    }
+
+    /// Adds to the refusal of an edit of the person's own line the help that its new words call for.
+    pub(super) async fn with_help(
+        &self,
+        id: MessageId,
+        text: String,
+        refusal: TalkError,
+    ) -> PortResult<TalkError> {
+        let Ok(talk) = self.tables.talk().await else {
+            return Ok(refusal);
+        };
+        let own_line = self.tables.line(id).await?.filter(|line| {
+            line.role == SpeakerRole::User && line.account == Some(self.visitor.account)
+        });
+        let Some((line, world)) = own_line.zip(self.parts.worlds().get(&talk.world)) else {
+            return Ok(refusal);
+        };
+
+        // Care follows the words although they are not stored, unless they came too fast to cause any write.
+        let care = if matches!(refusal, TalkError::TooFast(_)) {
+            None
+        } else {
+            stretch::mark_changed(self.parts, &talk, &line, &LineEdit::Replace(text.clone()))
+                .await?
+        };
+        let marks = (care, line.changes.in_story);
+        Ok(help::with_refusal(self.parts, &world, &text, marks, refusal).await)
     }
 
     async fn unmark(&self, id: MessageId) -> Result<(), TalkError> {
