@@ -155,6 +155,11 @@ test('the numbers stay in sight on a phone during an emergency, and folding them
   assert.equal(await number.count(), 0);
   await press(page, 'Show the numbers to call');
   await number.waitFor();
+
+  await press(page, 'Help has come, or it was a false alarm');
+  await number.waitFor({ state: 'detached' });
+  await exchange('They have taken her in.');
+  assert.doesNotMatch(asked, /has spoken of a medical emergency/);
   await page.context().close();
 });
 
@@ -295,6 +300,57 @@ test('notebook entries can be corrected, pinned, added and forgotten, and an ans
   await press(page, 'Forget everything');
   await page.getByRole('alertdialog').getByRole('button', { name: 'Forget everything' }).click();
   await page.getByText('Nothing yet.').waitFor();
+  await press(page, 'Close');
+
+  await page.getByText('Tony Stark has forgotten everything above').waitFor();
+  replies.push('We have just met.');
+  await say(page, 'What do you know of me?');
+  await answered(page, 6);
+  assert.doesNotMatch(asked, /Ottilie|Bristol|Glasgow|bees|oboe|recipe/);
+  assert.deepEqual(await faultsOf(page, 'forgotten'), []);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+test('a story that is kept apart has its own notebook, and an edit leaves its branch as it was', async () => {
+  const page = await newcomer(browser, server, WITH_LIST);
+  const exchange = async (line) => {
+    const answer = `Answer to: ${line}`;
+    replies.splice(0, replies.length, answer);
+    await say(page, line);
+    await lastIs(page, answer);
+    return asked;
+  };
+  await sitDown(page);
+  await exchange('I keep bees.');
+  const common = page.url();
+
+  await page.locator('li.line.ai[id]').getByRole('button', { name: 'More' }).click();
+  await press(page, 'Branch off here');
+  await until('the branch is open', async () => page.url() !== common && (await lines(page)).length === 2);
+  const story = page.url();
+  await page.getByRole('button', { name: 'This talk' }).click();
+  await page.getByLabel('Keep it apart').check();
+  await press(page, 'Save');
+  await press(page, 'Memory and check-ins');
+  await page.getByRole('heading', { name: 'What Tony Stark remembers in this talk' }).waitFor();
+  await page.getByLabel('Something to remember').fill('I lost my left hand to a wyvern.');
+  await press(page, 'Add');
+  await page.getByRole('dialog').getByRole('listitem').filter({ hasText: 'wyvern' }).waitFor();
+  await press(page, 'Close');
+  assert.match(await exchange('Look at me.'), /wyvern/);
+
+  await page.goto(common);
+  await page.locator('li.line[id]').first().getByRole('button', { name: 'More' }).click();
+  await press(page, 'Edit');
+  await page.getByLabel('The words of this line').fill('I keep goats.');
+  await press(page, 'Save changes');
+  await inTalk(page, 'I keep goats.').waitFor();
+  assert.doesNotMatch(await exchange('Look at me again.'), /wyvern|bees/);
+
+  await page.goto(story);
+  await answered(page, 2);
+  assert.equal((await lines(page))[0][1], 'I keep bees.');
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, doWithLast, fromMenu, goTo, lines, newcomer, openSeats, press, say, setTable, sitDown } from './guest.mjs';
+import { answered, doWithLast, fromMenu, goTo, inTalk, lines, newcomer, openSeats, press, say, setTable, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 const SIZES = [
@@ -277,10 +277,9 @@ test('a shared story keeps the answers that were given while the guest was on th
   await say(ann, 'And where is my newt?');
   await answered(ann, 2);
 
-  const shared = ann.waitForResponse((response) => response.request().method() === 'PATCH');
   const bob = await newcomer(browser, server, { viewport: SIZES[1] });
   await bob.goto(link);
-  await shared;
+  await inTalk(bob, 'It has moved to the cellar.').waitFor();
   await say(bob, 'What have I missed?');
   const prompt = await until('the guest is answered', () => prompts.find((one) => one.includes('What have I missed?')));
   assert.match(prompt, /It has moved to the cellar/);

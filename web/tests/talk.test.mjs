@@ -218,7 +218,7 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
   await log(ann).getByText('I keep a newt.').waitFor();
 
   await openSeats(ann);
-  await ann.getByRole('switch', { name: 'Share the earlier lines' }).check();
+  await ann.getByRole('switch', { name: 'Share the story' }).check();
   await log(bob).getByText('I keep a newt.').waitFor();
   assert.deepEqual(await faultsOf(ann, 'story-shared'), []);
   assert.deepEqual([...ann.faults, ...bob.faults], []);
@@ -247,7 +247,7 @@ test('an invitation asks once whether to share the story, and the guest then has
   await agree(ann, 'Replace');
   await press(ann, 'Don’t share');
   await ann.getByLabel('Invitation link').waitFor();
-  assert.equal(await ann.getByRole('switch', { name: 'Share the earlier lines' }).isChecked(), false);
+  assert.equal(await ann.getByRole('switch', { name: 'Share the story' }).isChecked(), false);
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 

@@ -23,6 +23,8 @@ export class Refusal extends Error {
     readonly code: string,
     readonly status: number,
     detail: string,
+    /** Where to get help, if a line about a danger was refused. The detail begins with it. */
+    readonly help?: string,
   ) {
     super(detail);
   }
@@ -105,11 +107,12 @@ function unanswered(cause: unknown): Refusal {
 }
 
 function refusal(status: number, problem: unknown): Refusal {
-  const { code, detail } = (problem ?? {}) as { code?: unknown; detail?: unknown };
+  const { code, detail, help } = (problem ?? {}) as { code?: unknown; detail?: unknown; help?: unknown };
   return new Refusal(
     typeof code === 'string' ? code : 'unknown',
     status,
     typeof detail === 'string' ? detail : `The server answered with status ${status}.`,
+    typeof help === 'string' ? help : undefined,
   );
 }
 

@@ -15,11 +15,15 @@ function byStatus(status: number): string {
 
 export function describeError(error: unknown): string {
   if (!(error instanceof Refusal)) return 'Something went wrong.';
-  const { status, message } = error;
+  const { status, help } = error;
+  const message = error.message.slice(help?.length ?? 0).trimStart();
   // A visitor's remedy may be followed by one for operators.
   const forVisitors = [message, message.split(', or ', 1)[0] ?? ''].find((words) => !FOR_OPERATORS.test(words));
-  return status >= 500 || forVisitors === undefined ? byStatus(status) : asSentences(forVisitors);
+  return afterHelp(error, status >= 500 || forVisitors === undefined ? byStatus(status) : asSentences(forVisitors));
 }
+
+/** The words for a refusal, after the help that a refused line about a danger gets. */
+export const afterHelp = ({ help }: Refusal, words: string): string => (help === undefined ? words : `${help}\n\n${words}`);
 
 /** A message of the server, with a capital at the start of each paragraph and a full stop at its end. */
 export function asSentences(message: string): string {

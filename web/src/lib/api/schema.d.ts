@@ -2813,14 +2813,15 @@ export interface paths {
          * @description Send back what `GET` gave, with your changes: entries that differ are corrected, those without an id are added, and
          *     those that you leave out are deleted. Nothing else changes.
          *
-         *     Without `entries`, the text replaces the whole memory: the character no longer recalls anything that was said
-         *     before. A talk that you continue still has its own lines.
+         *     Without `entries`, the text replaces the whole memory: the character forgets everything, as with `DELETE`.
+         *     A talk's own memory has no `text`, and takes one as an entry.
          */
         put: operations["correct_memory"];
         post?: never;
         /**
          * Have a character forget you
-         * @description Your talks stay, for you to read; the character recalls nothing of them in other talks.
+         * @description Your talks stay, for you to read; none of their lines so far reaches the character again, also if you continue one.
+         *     A talk that is kept apart is only forgotten if you name it.
          */
         delete: operations["delete_memory"];
         options?: never;
@@ -6728,6 +6729,8 @@ export interface components {
             content?: string | null;
             /** @description True: return a line that is `withheld` to the characters' prompts. */
             restore?: boolean | null;
+            /** @description True: let the characters tell the people who missed it of a line that is `withheld` as `private`. */
+            share?: boolean | null;
             /** @description The version to choose, counted from 0. */
             version?: number | null;
         };
@@ -6753,6 +6756,8 @@ export interface components {
             content: string;
             /** @description True if it was deleted, and only its position remains. */
             deleted?: boolean | null;
+            /** @description True if that help is for a medical emergency, which lasts until you end it, or for twelve hours. */
+            emergency?: boolean;
             /** @description True if a fallback dialect wrote it instead of the character's own. */
             fallback: boolean;
             /**
@@ -7655,6 +7660,11 @@ export interface components {
             forgotten_until?: string | null;
             /** @description As it was read; ignored. */
             lasting?: boolean | null;
+            /**
+             * Format: uuid
+             * @description As it was read; ignored.
+             */
+            talk_id?: string | null;
             /** @description At most 20,000 characters. */
             text: string;
             /** @description As it was read; ignored. */
@@ -7686,6 +7696,11 @@ export interface components {
             forgotten_until: string | null;
             /** @description False if this world's characters remember nothing beyond one talk. */
             lasting: boolean;
+            /**
+             * Format: uuid
+             * @description The id of the talk whose own memory this is; left out for the memory that the other talks have in common.
+             */
+            talk_id?: string;
             /** @description What the person wrote, and a model's summary of what was said since. */
             text: string;
             /**
@@ -8883,6 +8898,8 @@ export interface components {
             content: string;
             /** @description True if it was deleted, and only its position remains. */
             deleted?: boolean | null;
+            /** @description True if that help is for a medical emergency, which lasts until you end it, or for twelve hours. */
+            emergency?: boolean;
             /** @description True if a fallback dialect wrote it instead of the character's own. */
             fallback?: boolean;
             /** @description Who said it. */
@@ -9791,8 +9808,8 @@ export interface components {
             /** @description It recalls no other talk, and is recalled in none. Left out if that isn't so. */
             separate?: boolean;
             /**
-             * @description Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
-             *     owner of a room that began as one or has an author's note.
+             * @description Whether those who join get to know what was said while the owner was the only person here. Only the owner has
+             *     it, and in a chat only if it is true.
              */
             share_story?: boolean | null;
             /** @description True if it is a story, whose deaths and dangers are fiction; false for real life. */
@@ -9848,12 +9865,14 @@ export interface components {
             separate?: boolean | null;
             /**
              * @description In a room. True: characters may tell those who missed them of the answers that you have heard aloud so far, even
-             *     if these drew on a whisper, the author's note or another talk. False undoes that.
+             *     if these drew on your own lines, the author's note or another talk. Your own lines, the chat that the room was,
+             *     and answers that drew on a whisper stay private. False undoes that.
              */
             share_answers?: boolean | null;
             /**
-             * @description Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
-             *     been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
+             * @description Whether people who join, or have joined, get to know what was said while you were the only person here. It also
+             *     shares your answers so far, and your note and persona. Characters who join a chat learn that chat too. Whispers,
+             *     and answers that drew on them, stay private. What has been shared stays so.
              */
             share_story?: boolean | null;
             /** @description True for a story, whose deaths and dangers are fiction; false for real life. It applies from the next line on. */
@@ -10107,7 +10126,7 @@ export interface components {
         /** @enum {string} */
         WantedStateName: "running" | "stopped";
         /** @enum {string} */
-        WithheldReasonName: "taken_back" | "removed" | "hidden" | "filtered" | "forgotten" | "rewound" | "private";
+        WithheldReasonName: "taken_back" | "removed" | "hidden" | "filtered" | "cleared" | "forgotten" | "rewound" | "alarm" | "private";
         /** @description Somebody who knows it, with the line from which they learned it. */
         WitnessShape: {
             /**
@@ -26529,6 +26548,8 @@ export interface operations {
             query?: {
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own. */
+                talk?: string;
             };
             header?: never;
             path: {
@@ -26566,7 +26587,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character` */
+            /** @description `unknown_character`, `unknown_talk`, `unknown_member` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -26627,6 +26648,8 @@ export interface operations {
             query?: {
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own. */
+                talk?: string;
             };
             header?: never;
             path: {
@@ -26677,7 +26700,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character`, `unknown_entry` */
+            /** @description `unknown_character`, `unknown_talk`, `unknown_member`, `unknown_entry` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -26765,6 +26788,8 @@ export interface operations {
             query?: {
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own. */
+                talk?: string;
             };
             header?: never;
             path: {
@@ -26809,7 +26834,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character` */
+            /** @description `unknown_character`, `unknown_talk`, `unknown_member` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -26872,6 +26897,8 @@ export interface operations {
                 q?: string;
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own. */
+                talk?: string;
             };
             header?: never;
             path: {
@@ -26909,7 +26936,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character` */
+            /** @description `unknown_character`, `unknown_talk`, `unknown_member` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -26970,6 +26997,8 @@ export interface operations {
             query?: {
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own. */
+                talk?: string;
             };
             header?: never;
             path: {
@@ -27020,7 +27049,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character` */
+            /** @description `unknown_character`, `unknown_talk`, `unknown_member` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -27108,6 +27137,8 @@ export interface operations {
             query?: {
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own. */
+                talk?: string;
             };
             header?: never;
             path: {
@@ -27154,7 +27185,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character`, `unknown_entry` */
+            /** @description `unknown_character`, `unknown_talk`, `unknown_member`, `unknown_entry` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -27215,6 +27246,8 @@ export interface operations {
             query?: {
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description Id of a chat or a room, for the memory that this talk uses. One that recalls no other talk has its own. */
+                talk?: string;
             };
             header?: never;
             path: {
@@ -27267,7 +27300,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character`, `unknown_entry` */
+            /** @description `unknown_character`, `unknown_talk`, `unknown_member`, `unknown_entry` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -30785,7 +30818,7 @@ export interface operations {
     delete_room_line: {
         parameters: {
             query?: {
-                /** @description True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this. */
+                /** @description True: your own branches keep the line as it was. The copies in other people's branches change all the same. */
                 keep_branches?: boolean;
             };
             header?: never;
@@ -30892,7 +30925,7 @@ export interface operations {
     change_room_line: {
         parameters: {
             query?: {
-                /** @description True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this. */
+                /** @description True: your own branches keep the line as it was. The copies in other people's branches change all the same. */
                 keep_branches?: boolean;
             };
             header?: never;
@@ -33427,7 +33460,7 @@ export interface operations {
     delete_line: {
         parameters: {
             query?: {
-                /** @description True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this. */
+                /** @description True: your own branches keep the line as it was. The copies in other people's branches change all the same. */
                 keep_branches?: boolean;
             };
             header?: never;
@@ -33534,7 +33567,7 @@ export interface operations {
     change_line: {
         parameters: {
             query?: {
-                /** @description True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this. */
+                /** @description True: your own branches keep the line as it was. The copies in other people's branches change all the same. */
                 keep_branches?: boolean;
             };
             header?: never;

@@ -2,9 +2,11 @@
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
-import { notebookOf } from './notebook';
+import { notebookOf, type NotebookParams } from './notebook';
 
 type Schemas = components['schemas'];
+
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 export const endingQuestion = (name: string) => ({ title: `Should ${name} stop writing first?`, text: 'The subject and the time that you have set are deleted.', verb: 'End it' });
 
@@ -17,12 +19,12 @@ export class Acquaintance {
    */
   id = $state<string | null>(null);
 
-  readonly #memoryParams: { path: { id: string }; query: { world?: string } };
+  readonly #memoryParams: NotebookParams;
 
-  /** `character` is an id, or a slug of `world`. */
-  constructor(readonly character: string, world?: string) {
-    if (world === undefined) this.id = character;
-    this.#memoryParams = { path: { id: character }, query: world === undefined ? {} : { world } };
+  /** `character` is an id, or a slug of the world or the talk that `where` names. A talk may have its own memory. */
+  constructor(readonly character: string, where: NotebookParams['query'] = {}) {
+    if (UUID.test(character)) this.id = character;
+    this.#memoryParams = { path: { id: character }, query: where };
   }
 
   get #params(): { path: { id: string } } {

@@ -52,7 +52,7 @@ const latestOf = (talks: readonly ListedTalk[]): string | undefined => talks.toS
 
 async function idOf(world: World, slug: string): Promise<string> {
   const { id } = await ask(client.GET('/api/worlds/{world}/characters/{slug}/profile', { params: { path: { world: world.name, slug } } }));
-  return id ?? (await new Acquaintance(slug, world.name).read()).character_id;
+  return id ?? (await new Acquaintance(slug, { world: world.name }).read()).character_id;
 }
 
 /** The person's own rooms with this character alone. */

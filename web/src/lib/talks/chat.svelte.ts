@@ -58,6 +58,12 @@ export class ChatTalk extends Talk {
 
   async change(changes: DetailChanges): Promise<void> {
     this.#details = await sessions.change(await this.#begun(), changes);
+    this.marks.invalidate();
+  }
+
+  /** Begins the chat if it is going to be kept apart, since only then does it have its own notebook. */
+  async prepareNotebook(): Promise<void> {
+    if (keepsApart(this.account, this.character) === true) await this.#begun();
   }
 
   bring(key: string): Promise<void> {
@@ -69,8 +75,8 @@ export class ChatTalk extends Talk {
     return this.#widen(sessions.invite);
   }
 
-  async edit(line: TalkLine, text: string, keepsBranches: boolean): Promise<void> {
-    if (this.session !== null) await sessions.edit(this.session, line.id, text, keepsBranches);
+  async edit(line: TalkLine, text: string): Promise<void> {
+    if (this.session !== null) await sessions.edit(this.session, line.id, text);
   }
 
   async restoreLine(line: TalkLine): Promise<void> {

@@ -87,7 +87,7 @@ export function standing(talk: AnyTalk, company: Company): string {
   return present.length === 0 ? 'You are alone at the table' : `At the table with ${names(present.map((member) => member.name))}`;
 }
 
-/** True for a story that this person plays alone. Its branches serve as saves, so they keep a line that is edited or deleted. */
+/** True for a story that this person plays alone. Its branches serve as saves, so they also keep a line that is deleted. */
 export function isSoloStory(talk: AnyTalk, company: Company): boolean {
   return talk instanceof ChatTalk ? isStory(talk, company) : talk.room?.solo_story === true;
 }

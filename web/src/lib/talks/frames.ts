@@ -16,9 +16,9 @@ export type Frame =
   | { type: 'rewrite_delta'; line: string; content: string }
   | { type: 'status'; state: string; cause?: string; quota_returns_at?: string; message: string; over: boolean }
   | { type: 'branched'; branch: string }
-  | { type: 'help'; answers: string; content: string }
+  | { type: 'help'; answers: string; content: string; emergency?: boolean }
   | { type: 'values'; values: PlayerValues }
-  | { type: 'error'; code: string; message: string; retry_after?: number | null };
+  | { type: 'error'; code: string; message: string; retry_after?: number | null; help?: string };
 
 /** What a person does with a line that was said. */
 export type Command =

@@ -11,7 +11,7 @@ export interface Seating {
   heardBy: readonly string[];
 }
 
-const WITHHELD = ['taken_back', 'removed', 'hidden', 'filtered', 'forgotten', 'rewound', 'private'] as const;
+const WITHHELD = ['taken_back', 'removed', 'hidden', 'filtered', 'cleared', 'forgotten', 'rewound', 'alarm', 'private'] as const;
 /** Why a line is left out of the characters' prompts. */
 export type Withheld = (typeof WITHHELD)[number];
 
@@ -40,6 +40,8 @@ export interface TalkLine {
   versions: { count: number; chosen: number } | null;
   /** Where to get help, shown beside a line that speaks of a danger. */
   help: string | null;
+  /** That help is for a medical emergency, which lasts until the person ends it. */
+  isEmergency: boolean;
   withheld: Withheld | null;
   /** In a talk for two, the name under which the person said it, if they have changed persona since. */
   formerName: string | null;
@@ -65,6 +67,7 @@ export interface WireLine {
   versions?: readonly string[] | null;
   chosen?: number | null;
   help?: string | null;
+  emergency?: boolean;
   /** Only lists have it. */
   withheld?: string | null;
   seat?: number;
@@ -92,6 +95,7 @@ export function lineOf(wire: WireLine): TalkLine {
     isDeleted: wire.deleted === true,
     versions: count > 1 ? { count, chosen: wire.chosen ?? 0 } : null,
     help: wire.help ?? null,
+    isEmergency: wire.emergency === true,
     withheld: WITHHELD.find((reason) => reason === wire.withheld) ?? null,
     formerName: seat === undefined && wire.role === 'user' ? from : null,
     seating: seat === undefined ? null : { seat, from: from ?? '', to, isWhisper: whisper, heardBy: heard_by },

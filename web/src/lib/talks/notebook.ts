@@ -5,8 +5,14 @@ import type { components } from '../api/schema';
 
 export type Entry = components['schemas']['EntryShape'];
 
-/** The requests about one character's notebook. `id` is an id, or a slug of the query's world. */
-export function notebookOf(params: { path: { id: string }; query: { world?: string } }) {
+/** `id` is an id, or a slug of the query's world or talk. */
+export interface NotebookParams {
+  path: { id: string };
+  query: { world?: string; talk?: string };
+}
+
+/** The requests about one character's notebook. */
+export function notebookOf(params: NotebookParams) {
   const of = ({ id }: Entry) => ({ ...params, path: { ...params.path, entry: id } });
   return {
     search: async (q: string) => (await ask(client.GET('/me/memories/{id}/entries', { params: { ...params, query: { ...params.query, q } } }))).items,

@@ -23,8 +23,6 @@ export class RoomTalk extends Talk {
   #chatterTimer: ReturnType<typeof setTimeout> | undefined;
   /** This person has left the table, and stays away when a lost connection comes back. */
   #hasLeft = false;
-  /** The owner has shared the story for a guest who hasn't come yet. */
-  #sharesUntilGuest = false;
 
   constructor(
     readonly account: string,
@@ -78,17 +76,19 @@ export class RoomTalk extends Talk {
   }
 
   async change(changes: DetailChanges): Promise<void> {
-    if (changes.share_story === false) this.#sharesUntilGuest = false;
     const changed = await rooms.change(this.id, changes);
     // Keep the members that the connection reported, which are more up to date.
     this.room = { ...changed, members: this.room?.members ?? changed.members };
     this.marks.invalidate();
   }
 
-  /** Shares the story with the next guest, including the answers that are given until they come, or stops sharing it. */
-  async shareStory(isShared: boolean): Promise<void> {
-    await this.change({ share_story: isShared, share_answers: isShared });
-    this.#sharesUntilGuest = isShared;
+  shareStory(isShared: boolean): Promise<void> {
+    return this.change({ share_story: isShared });
+  }
+
+  async shareLine(line: TalkLine): Promise<void> {
+    await rooms.shareLine(this.id, line.id);
+    this.marks.invalidate();
   }
 
   async bring(key: string): Promise<void> {
@@ -105,8 +105,8 @@ export class RoomTalk extends Talk {
     super.stop();
   }
 
-  async edit(line: TalkLine, text: string, keepsBranches: boolean): Promise<void> {
-    await rooms.edit(this.id, line.id, text, keepsBranches);
+  async edit(line: TalkLine, text: string): Promise<void> {
+    await rooms.edit(this.id, line.id, text);
   }
 
   async restoreLine(line: TalkLine): Promise<void> {
@@ -170,13 +170,6 @@ export class RoomTalk extends Talk {
   }
 
   #seat(members: Member[]): void {
-    const hasGuestCome = members.some(({ role, seat }) => role === 'user' && this.memberAt(seat) === undefined);
-    if (hasGuestCome && this.#sharesUntilGuest) {
-      this.#sharesUntilGuest = false;
-      // If that fails, the answers are marked, and can be shared from there.
-      this.change({ share_answers: true }).catch(() => undefined);
-    }
-
     this.lines = renamed(this.lines, this.members, members);
     // Only the server knows whether a new name applies to earlier lines, and what is kept from those who are here now.
     this.marks.invalidate();

@@ -39,10 +39,12 @@ export const rooms = {
   /** The latest lines that the person heard before this order, oldest first. */
   linesBefore: async (id: string, before: number, limit: number) =>
     (await ask(client.GET('/me/rooms/{id}/messages', { params: { path: { id }, query: { before, limit } } }))).items,
-  edit: (id: string, line: string, content: string, keep_branches: boolean) =>
-    ask(client.PATCH('/me/rooms/{id}/messages/{line}', { params: { path: { id, line }, query: keep_branches ? { keep_branches } : {} }, body: { content } })),
+  edit: (id: string, line: string, content: string) =>
+    ask(client.PATCH('/me/rooms/{id}/messages/{line}', { params: { path: { id, line }, query: { keep_branches: true } }, body: { content } })),
   restore: (id: string, line: string) =>
     ask(client.PATCH('/me/rooms/{id}/messages/{line}', { params: { path: { id, line } }, body: { restore: true } })),
+  shareLine: (id: string, line: string) =>
+    ask(client.PATCH('/me/rooms/{id}/messages/{line}', { params: { path: { id, line } }, body: { share: true } })),
   dismissAlarm: (id: string) => ask(client.POST('/me/rooms/{id}/false-alarm', inRoom(id))),
   gossip: async (id: string) => (await ask(client.GET('/me/rooms/{id}/gossip', inRoom(id)))).items,
   renewInvitation: async (id: string) => keepLink(await ask(client.POST('/me/rooms/{id}/invite', inRoom(id)))),

@@ -50,8 +50,8 @@ export const sessions = {
   /** The latest lines before this order, oldest first. */
   linesBefore: async (id: string, before: number, limit: number) =>
     (await ask(client.GET('/me/sessions/{id}/messages', { params: { path: { id }, query: { before, limit } } }))).items,
-  edit: (id: string, line: string, content: string, keep_branches: boolean) =>
-    ask(client.PATCH('/me/sessions/{id}/messages/{line}', { params: { path: { id, line }, query: keep_branches ? { keep_branches } : {} }, body: { content } })),
+  edit: (id: string, line: string, content: string) =>
+    ask(client.PATCH('/me/sessions/{id}/messages/{line}', { params: { path: { id, line }, query: { keep_branches: true } }, body: { content } })),
   restore: (id: string, line: string) =>
     ask(client.PATCH('/me/sessions/{id}/messages/{line}', { params: { path: { id, line } }, body: { restore: true } })),
   dismissAlarm: (id: string) => ask(client.POST('/me/sessions/{id}/false-alarm', withId(id))),

@@ -2,7 +2,7 @@
 // a chat for two and a room is in `chat.svelte.ts` and `room.svelte.ts`.
 
 import { isPassing, Refusal } from '../api/client';
-import { asSentences, describeError } from '../api/plain';
+import { afterHelp, describeError } from '../api/plain';
 import { withoutHidden } from '../markdown/tags';
 import { uuid } from '../uuid';
 import type { Speak } from '../voice/source';
@@ -97,7 +97,7 @@ export abstract class Talk {
   /** Gives a character a seat. `key` is a slug or an id. */
   abstract bring(key: string): Promise<void>;
   /** Replaces a line's text, also in the talk's branches unless they keep theirs. */
-  abstract edit(line: TalkLine, text: string, keepsBranches: boolean): Promise<void>;
+  abstract edit(line: TalkLine, text: string): Promise<void>;
   /** Lets the characters see a withheld line again. */
   abstract restoreLine(line: TalkLine): Promise<void>;
   /**
@@ -141,6 +141,16 @@ export abstract class Talk {
   mayRestore(line: TalkLine): boolean {
     const isForEditors = line.withheld === 'taken_back' || line.withheld === 'hidden' || line.withheld === 'filtered';
     return this.state !== 'ended' && !this.isOnlyPlayed && (line.withheld === 'removed' || (isForEditors && this.permits('edit', line)));
+  }
+
+  mayShare(line: TalkLine): boolean {
+    const isTheirs = line.role === 'narrator' ? this.isOwner : this.permits('edit', line);
+    return line.withheld === 'private' && this.state !== 'ended' && !this.isOnlyPlayed && isTheirs;
+  }
+
+  /** True while the latest help that the person was shown is for a medical emergency. */
+  get isInEmergency(): boolean {
+    return this.lines.findLast(({ help }) => help !== null)?.isEmergency === true;
   }
 
   /** Loads the latest lines, and connects. */
@@ -315,7 +325,8 @@ export abstract class Talk {
         }
         break;
       case 'help':
-        this.lines = this.lines.map((line) => (line.id === frame.answers ? { ...line, help: frame.content } : line));
+        this.lines = this.lines.map((line) => (line.id === frame.answers ? { ...line, help: frame.content, isEmergency: frame.emergency === true } : line));
+        this.marks.invalidate();
         break;
       case 'values':
         this.values = frame.values;
@@ -409,7 +420,9 @@ export abstract class Talk {
     const later = saidSince(this.lines, typing ? typing.answers : this.#stoppedAnswers);
     if (later.length > 0) this.overtakers = { ...this.overtakers, ...Object.fromEntries(later.map(({ id }) => [id, line.order])) };
     this.#stoppedAnswers = null;
-    if (this.#isAnswerOutdated) this.marks.invalidate();
+    // In a story, the answer to an alarming line gets that line's mark.
+    const followsAlarm = this.lines.findLast(({ role }) => role === 'user')?.help != null;
+    if (this.#isAnswerOutdated || followsAlarm) this.marks.invalidate();
     this.#isAnswerOutdated = false;
     if (typing) {
       this.typing = this.#isAnotherDue ? { seat: null, text: '', answers: null } : null;
@@ -436,10 +449,10 @@ export abstract class Talk {
     if (line) this.#connection?.send(line);
   }
 
-  #refused({ code, message, retry_after }: Extract<Frame, { type: 'error' }>): void {
-    // That message may begin with where to get help, which must be shown whatever signs it contains.
-    const words = code === 'storage_full' ? asSentences(message) : describeError(new Refusal(code, 400, message));
-    this.failure = REFUSALS[code] ?? words;
+  #refused({ code, message, retry_after, help }: Extract<Frame, { type: 'error' }>): void {
+    const refusal = new Refusal(code, 400, message, help);
+    const words = REFUSALS[code];
+    this.failure = words === undefined ? describeError(refusal) : afterHelp(refusal, words);
     const [line, ...others] = this.unsent;
     if (!line || COMMAND_ERRORS.includes(code)) return;
     if (typeof retry_after === 'number') {

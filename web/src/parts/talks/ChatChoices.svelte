@@ -46,7 +46,7 @@
 {#if character && world?.rooms}
   <section>
     <h3>More at the table</h3>
-    <p class="soft">The talk goes on as a table for several. Whoever joins knows nothing of what was said before, unless you share the earlier lines. {name} goes without them only while another person listens.</p>
+    <p class="soft">The talk goes on as a table for several. Whoever joins knows nothing of what was said before, unless you share the story. {name} goes without them only while another person listens.</p>
     <button type="button" class="button small" disabled={isBusy} onclick={() => attempt(() => talk.invite())}><UserPlus size={16} aria-hidden="true" /> Invite a person</button>
     <!-- Adding the first newcomer turns the talk into a room, which closes this sheet. -->
     <BringCharacters {talk} {world} seated={[{ name, role: 'ai', character: character.slug, character_id: character.id }]} isSingle />

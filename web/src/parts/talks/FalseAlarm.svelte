@@ -19,5 +19,5 @@
   }
 </script>
 
-<button type="button" class="button small" onclick={dismiss}>It was a false alarm</button>
+<button type="button" class="button small" onclick={dismiss}>{talk.isInEmergency ? 'Help has come, or it was a false alarm' : 'It was a false alarm'}</button>
 {#if failure}<p role="alert">{failure}</p>{/if}

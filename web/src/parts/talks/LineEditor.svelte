@@ -73,6 +73,9 @@
     font-size: var(--text-xs);
     text-align: start;
   }
+  .failure {
+    white-space: pre-line;
+  }
   .buttons {
     display: flex;
     flex-wrap: wrap;

@@ -7,7 +7,7 @@
   import { fullTime } from '../../lib/format';
   import { quotaInWords } from '../../lib/model/quota';
   import { router } from '../../lib/router.svelte';
-  import { type AnyTalk, type Company, idOf, isSoloStory, isStory, isUnattended } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, idOf, isSoloStory, isUnattended } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import { helpNotes } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
@@ -59,8 +59,9 @@
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const keepsBranches = $derived(isSoloStory(talk, company));
-  /** In a story, people expect branches to be saves. */
-  const editWarning = $derived(!keepsBranches && isStory(talk, company) ? 'Other people have had a part in this talk, so the line also changes in its branches.' : undefined);
+  const hasOtherPeople = $derived((table?.members.filter(({ role }) => role === 'user').length ?? 0) > 1);
+  const editWarning = $derived(hasOtherPeople ? 'The line also changes in other people’s branches. Your own keep it as it was.' : undefined);
+  const lastCleared = $derived(talk.lines.findLast(({ withheld, isDeleted }) => withheld === 'cleared' && !isDeleted)?.id);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
   const people = $derived(table?.members.filter(({ role, present }) => role === 'user' && present) ?? []);
   const characters = $derived(table?.members.filter(({ role }) => role === 'ai') ?? [company]);
@@ -94,6 +95,7 @@
 
   const speakerOf = ({ role, seating }: TalkLine): 'ai' | 'own' | 'person' =>
     role === 'ai' ? 'ai' : seating === null || seating.seat === table?.room?.you ? 'own' : 'person';
+  const isMarked = ({ withheld }: TalkLine): boolean => withheld !== null && withheld !== 'cleared';
   const namesAt = (seats: readonly number[] = []): string[] => seats.flatMap((seat) => table?.memberAt(seat)?.name ?? []);
 
   /** An answer to the only person at a table doesn't need to say whom it is for. */
@@ -134,7 +136,7 @@
 {/snippet}
 
 {#snippet markOf(line: TalkLine)}
-  {#if line.withheld}<WithheldMark {talk} {line} reason={line.withheld} character={onlyCharacter} onrestored={() => focusTools(line)} />{/if}
+  {#if line.withheld && line.withheld !== 'cleared'}<WithheldMark {talk} {line} reason={line.withheld} character={onlyCharacter} onrestored={() => focusTools(line)} />{/if}
 {/snippet}
 
 {#snippet said(line: TalkLine)}
@@ -143,7 +145,7 @@
   {const anew = $derived(talk.rewriting?.line === line.id ? talk.rewriting.text : null)}
   {const audience = $derived(seating && table && audienceInShort(seating, table.members))}
   {const isLastAnswer = $derived(line.id === last?.id && line.role === 'ai' && !isOverheard)}
-  {#snippet editor()}<LineEditor of={line.id} original={line.text} warning={editWarning} onsave={(text) => talk.edit(line, text, keepsBranches)} onclose={() => closeEditor(line)} />{/snippet}
+  {#snippet editor()}<LineEditor of={line.id} original={line.text} warning={editWarning} onsave={(text) => talk.edit(line, text)} onclose={() => closeEditor(line)} />{/snippet}
   {#snippet withheld()}{@render markOf(line)}{/snippet}
   <Line
     id={anchorOf(line.id)}
@@ -158,7 +160,7 @@
     stage={anew === '' ? 'unsent' : 'said'}
     isGrowing={anew !== null}
     editor={wanted?.what === 'edit' && wanted.line.id === line.id ? editor : undefined}
-    withheld={line.withheld ? withheld : undefined}
+    withheld={isMarked(line) ? withheld : undefined}
   >
     {#snippet face()}{@render faceOf(seating?.seat, name, line.role)}{/snippet}
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
@@ -193,9 +195,12 @@
       {/if}
       {#if !one.isDeleted && one.role === 'narrator'}
         <li id={anchorOf(one.id)} class="narration speech" dir="auto"><Words text={one.text} isAnswer /></li>
-        {#if one.withheld}<li class="narration-mark">{@render markOf(one)}</li>{/if}
+        {#if isMarked(one)}<li class="narration-mark">{@render markOf(one)}</li>{/if}
       {:else if !one.isDeleted}
         {@render said(one)}
+      {/if}
+      {#if one.id === lastCleared}
+        <li class="missed soft">{onlyCharacter ?? 'A character'} has forgotten everything above</li>
       {/if}
     {/snippet}
     {#snippet typing()}

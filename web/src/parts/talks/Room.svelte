@@ -66,7 +66,8 @@
   const caseWorld = $derived(company.world?.mystery ? company.world : null);
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const characterId = $derived(company.character?.id ?? null);
-  const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId));
+  const talkId = $derived(idOf(talk));
+  const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId, talkId === null ? {} : { talk: talkId }));
   const listeners = $derived(table?.members.filter((one) => one.role === 'user' && one.present && one !== table.you).map(({ name }) => name) ?? []);
   const whisperedTo = $derived(table?.members.filter(({ seat }) => talk.whisper?.includes(seat)) ?? []);
   const label = $derived.by(() => {
@@ -155,7 +156,7 @@
         {#if caseWorld}<TypedAccusation world={caseWorld} {talk} found={found.value} />{/if}
         {#if caseWorld && !isHeld && !showsMenu}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
         {#if !caseWorld && !isHeld && !showsMenu}<Topics {talk} onask={say} />{/if}
-        {#if table?.wasChat && !hasSpoken}<p class="soft listeners" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the earlier lines.</p>{/if}
+        {#if table?.wasChat && !hasSpoken}<p class="soft listeners" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the story.</p>{/if}
         {#if table}<p class={['soft listeners', { 'hidden-text': listeners.length === 0 }]} role="status">{listeners.length > 0 ? `People here with you: ${names(listeners)}` : ''}</p>{/if}
         {#if acquaintance && !me.isGuest && !caseWorld}<CheckInNote name={company.name} {acquaintance} />{/if}
         {#if table}<TableState talk={table} />{/if}

@@ -56,7 +56,7 @@
   }
 </script>
 
-<Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the earlier lines.'} {onclose}>
+<Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the story.'} {onclose}>
   <div class="cards">
     {#each charactersOf(talk, company) as { character }, index (index)}{#if character}<CardButton {character} hasWords />{/if}{/each}
   </div>
@@ -83,7 +83,7 @@
         {story ? 'Deaths and dangers count as fiction. Help still appears if somebody plainly says that they are in danger.' : 'Characters take grief and danger seriously, and help appears when somebody may need it.'}
       </p>
     </div>
-    <label class="apart"><input type="checkbox" bind:checked={separate} /> Keep it apart: it recalls no other talk, and is recalled in none</label>
+    <label class="apart"><input type="checkbox" bind:checked={separate} /> Keep it apart: it has its own notebook, recalls no other talk, and is recalled in none</label>
     <div class="options">
       <div>
         <label class="label" for="talk-length">Length of answers</label>

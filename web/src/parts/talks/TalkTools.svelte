@@ -3,7 +3,9 @@
   import LifeBuoy from '@lucide/svelte/icons/life-buoy';
   import NotebookPen from '@lucide/svelte/icons/notebook-pen';
   import { me } from '../../lib/me.svelte';
+  import { describeError } from '../../lib/api/plain';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
+  import { ChatTalk } from '../../lib/talks/chat.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import AcquaintanceSheet from './AcquaintanceSheet.svelte';
   import CardButton from './CardButton.svelte';
@@ -17,13 +19,22 @@
   let opened = $state<'acquaintance' | 'help' | 'talk' | 'played' | null>(null);
   const onclose = (): null => (opened = null);
   const notebook = $derived(me.isGuest ? 'Memory' : 'Memory and check-ins');
+
+  async function openNotebook(): Promise<void> {
+    try {
+      if (talk instanceof ChatTalk) await talk.prepareNotebook();
+      opened = 'acquaintance';
+    } catch (error) {
+      talk.failure = describeError(error);
+    }
+  }
 </script>
 
 <button type="button" class="icon-button help" aria-label="Crisis help" title="Crisis help: helplines for real emergencies and hard times" onclick={() => (opened = 'help')}>
   <LifeBuoy size={20} aria-hidden="true" /><span>Crisis help</span>
 </button>
 {#if acquaintance && !talk.isOnlyPlayed}
-  <button type="button" class="icon-button" aria-label={notebook} title={notebook} onclick={() => (opened = 'acquaintance')}>
+  <button type="button" class="icon-button" aria-label={notebook} title={notebook} onclick={openNotebook}>
     <NotebookPen size={20} aria-hidden="true" />
   </button>
 {/if}

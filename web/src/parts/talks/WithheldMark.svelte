@@ -9,17 +9,20 @@
   import Confirm from '../Confirm.svelte';
   import LineTool from './LineTool.svelte';
 
+  /** The lines that were forgotten together have one divider instead. */
+  type MarkedReason = Exclude<Withheld, 'cleared'>;
+
   interface Props {
     talk: Talk;
     line: TalkLine;
-    reason: Withheld;
+    reason: MarkedReason;
     /** The name of the talk's character, or null if it has several. */
     character: string | null;
     onrestored: () => void;
   }
   let { talk, line, reason, character, onrestored }: Props = $props();
 
-  const REASONS: Record<Withheld, string> = {
+  const REASONS: Record<Exclude<MarkedReason, 'alarm'>, string> = {
     taken_back: 'it repeats or answers words that were edited or deleted',
     removed: 'you removed or corrected it in their memory',
     hidden: 'it was hidden in the imported file',
@@ -61,17 +64,21 @@
 
 <div class="withheld-mark soft" {@attach acknowledgeInView}>
   <EyeOff size={15} aria-hidden="true" />
-  <p>{subject === null ? 'The characters no longer see' : `${subject} no longer sees`} this line: {REASONS[reason]}.</p>
+  {#if reason === 'alarm'}
+    <p>This line is left out of the story’s summary, because it may be about a real danger.</p>
+  {:else}
+    <p>{subject === null ? 'The characters no longer see' : `${subject} no longer sees`} this line: {REASONS[reason]}.</p>
+  {/if}
   {#if talk.mayRestore(line)}<LineTool Icon={Undo2} label="Restore" onclick={restore} isOff={isBusy || talk.state !== 'live'} />{/if}
-  {#if reason === 'private' && talk instanceof RoomTalk && talk.isOwner && !talk.isOnlyPlayed}<LineTool Icon={Users} label="Share" onclick={() => (isSharing = true)} />{/if}
+  {#if talk.mayShare(line)}<LineTool Icon={Users} label="Share" onclick={() => (isSharing = true)} />{/if}
 </div>
 
-{#if isSharing}
+{#if isSharing && talk instanceof RoomTalk}
   <Confirm
-    title="Share the earlier lines?"
-    text="Characters may then tell everybody with a seat what you have heard aloud here, also before others joined, and the author’s note applies to all. Whispers stay private, unless an answer has repeated them aloud."
+    title="Share this line?"
+    text="Characters may then tell everybody here what it says, also if it repeats a whisper. The other lines stay as they are."
     verb="Share"
-    drop={() => talk.change({ share_story: true, share_answers: true })}
+    drop={() => talk.shareLine(line)}
     onclose={() => (isSharing = false)}
   />
 {/if}

@@ -39,6 +39,7 @@
   const memory = new Answer(() => acquaintance.read(), { keeps: true });
   const found = new Answer(() => (searched === '' ? null : notebook.search(searched)), { keeps: true });
   const entries = $derived(searched === '' ? inOrder(memory.value?.entries ?? []) : found.value);
+  const isOwn = $derived(memory.value?.talk_id !== undefined);
   const trouble = $derived(failure ?? memory.failure ?? found.failure);
 
   async function change(request: Promise<unknown>, done: string): Promise<void> {
@@ -55,7 +56,7 @@
 
   function pin(entry: Entry): void {
     const pinned = !entry.pinned;
-    change(notebook.change(entry, { pinned }), pinned ? `${name} always has this in mind.` : 'Unpinned.').catch(showFailure);
+    change(notebook.change(entry, { pinned }), pinned ? `${name} has this in mind whenever no other person listens.` : 'Unpinned.').catch(showFailure);
   }
 
   function add(event: SubmitEvent): void {
@@ -77,8 +78,8 @@
 </script>
 
 <section>
-  <h3 id="memory-title">What {name} remembers</h3>
-  {#if memory.value?.lasting === false}
+  <h3 id="memory-title">What {name} remembers{isOwn ? ' in this talk' : ''}</h3>
+  {#if memory.value?.lasting === false && !isOwn}
     <p class="soft">Nothing beyond one talk: this world keeps no memory of people.</p>
   {:else if memory.value}
     {const summary = $derived(memory.value.text)}
@@ -86,7 +87,7 @@
       <input class="field" aria-label="Something to remember" placeholder="Something to remember" dir="auto" required autocomplete="off" bind:value={added} />
       <button type="submit" class="button">Add</button>
     </form>
-    <p class="soft" role="status">{status || 'Other lines from your talks are also recalled when they are relevant.'}</p>
+    <p class="soft" role="status">{status || (isOwn ? 'This talk has a notebook of its own, and recalls none of your other talks.' : 'Other lines from your talks are also recalled when they are relevant.')}</p>
     {#if summary !== '' && searched === ''}
       <div class="entry" id="entry-{SUMMARY}">
         {#if corrected === SUMMARY}
@@ -131,16 +132,18 @@
 {#if toForget === 'everything'}
   <Confirm
     title="Should {name} forget everything?"
-    text="All that you have said, added and pinned is forgotten, and this can’t be undone. Your talks stay for you to read."
+    text={isOwn
+      ? 'All that was said in this talk is forgotten, with what you have added and pinned here, and this can’t be undone. The talk stays for you to read, and your other talks aren’t affected.'
+      : 'All that was said in your talks is forgotten, with what you have added and pinned, and this can’t be undone. The talks stay for you to read. Stories that you keep apart aren’t affected.'}
     verb="Forget everything"
-    drop={() => change(notebook.forget(), `${name} has forgotten you. Your talks are still here.`)}
+    drop={() => change(notebook.forget(), isOwn ? `${name} has forgotten this talk so far.` : `${name} has forgotten you. Your talks are still here.`)}
     onclose={() => (toForget = null)}
   />
 {:else if toForget}
   {const entry = $derived(toForget)}
   <Confirm
     title="Should {name} forget this?"
-    text={entry.talk_id === null ? 'It is deleted from their memory.' : 'The line and the answers to it are no longer recalled. They stay in their talk until you delete them there.'}
+    text={entry.talk_id === null ? 'It is deleted from their memory.' : 'The character no longer sees the line, or the answers that repeat it. They stay in their talk until you delete them there.'}
     verb="Forget it"
     drop={() => change(notebook.delete(entry), 'Forgotten.')}
     onclose={() => (toForget = null)}

@@ -30,8 +30,9 @@
   const present = $derived(room.members.filter((member) => member.present));
   const away = $derived(room.members.filter((member) => !member.present));
 
-  // A script never brings up what a guest has missed, so without a model only a former chat has something to share.
-  const hasStory = $derived(talk.lines.some(({ role }) => role === 'user') && (room.share_story === false || Boolean(worlds.hosting(room.world)?.model)));
+  const hasStory = $derived(talk.hasEarlier || talk.lines.some(({ role }) => role === 'user'));
+  // Once another person has come without getting the story, only the switch offers it.
+  const asksToShare = $derived(hasStory && (room.share_story === true || room.members.filter(({ role }) => role === 'user').length === 1));
 
   /** A chat that has just become a room opens this panel for its invitation. */
   function showIfNew(section: HTMLElement): void {
@@ -39,7 +40,7 @@
   }
 
   function openNotebook({ character, name }: Member): void {
-    if (character !== null) notebook = { acquaintance: new Acquaintance(character, room.world), name };
+    if (character !== null) notebook = { acquaintance: new Acquaintance(character, { talk: room.id }), name };
   }
 
   function remove(member: Member): void {
@@ -78,12 +79,12 @@
   {#if typeof room.share_story === 'boolean'}
     <section>
       <SavedSwitch
-        label="Share the earlier lines"
+        label="Share the story"
         isOn={room.share_story}
         meaning={room.share_story
-          ? 'Your note shapes the answers to everybody. If this began as a chat, each person and character who has a seat, or gets one, learns that chat.'
-          : 'Lets the characters talk about your note and their answers so far. If this began as a chat, each person and character here learns that chat, which can’t be taken back.'}
-        save={(isShared: boolean) => talk.change(isShared ? { share_story: true, share_answers: true } : { share_story: false })}
+          ? 'People who have a seat, or get one, can read what was said while you were the only person here, except whispers and the answers that drew on them. Switching it off affects only those who come later.'
+          : 'Off: what was said while you were the only person here is kept from people who come. Sharing it can’t be taken back.'}
+        save={(isShared: boolean) => talk.shareStory(isShared)}
       />
     </section>
   {/if}
@@ -96,7 +97,7 @@
   {#if room.is_owner}
     <section {@attach showIfNew}>
       <h3>Invite people</h3>
-      <Invitation room={room.id} isOut={room.has_invitation} share={hasStory ? (isShared) => talk.shareStory(isShared) : null} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
+      <Invitation room={room.id} isOut={room.has_invitation} share={asksToShare ? (isShared) => talk.shareStory(isShared) : null} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
     </section>
   {:else}
     <!-- The owner finds these among the talk's settings. -->

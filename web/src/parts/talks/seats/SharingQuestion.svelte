@@ -25,10 +25,10 @@
 <div class="question" role="group" aria-labelledby={id}>
   <p {id}><strong>Before you invite somebody: share the story so far?</strong></p>
   <p class="soft">
-    If you share it, the characters keep your author’s note and all that they have said by the time your guest comes, and may repeat what those say about your other talks.
-    If this began as a chat, your guest and all characters here learn that chat, which can’t be taken back.
+    If you share it, your guest can read all that is said here before they come, which can’t be taken back. That includes answers that repeat your note, your persona or your other talks.
+    Whispers stay private, and so do the answers that drew on them.
   </p>
-  <p class="soft">If you don’t, they go without these while your guest listens. <strong>Either way, they may repeat what you have said aloud at the table.</strong></p>
+  <p class="soft">If you don’t, what was said while you were the only person here stays yours: the characters go without it while your guest listens.</p>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="row">
     <button type="button" class="button small" disabled={isBusy} onclick={() => answer(true)}>Share the story</button>

@@ -1,1 +1,0 @@
-import{zt as e}from"./index-DlX7rS4d.js";var t=e(()=>({left:null}));export{t};
