@@ -182,6 +182,9 @@ async fn a_prompt_says_who_missed_a_line_and_omits_whispers_in_front_of_another_
     let bob = Guest::up(&chat.api, "Tony").await;
     let company = json!({ "characters": ["tony-stark", "ines"] });
     let mut anns = Seat::begin(&chat, &ann, "rooms", company).await;
+    // What she says while another person has a seat is open to a latecomer.
+    let cleo = Guest::up(&chat.api, "Cleo").await;
+    cleo.accept(&chat.api, &anns.talk).await.expect(200);
     anns.say("@tony-stark the ferry is late.").await;
     ask(
         &mut anns.socket,

@@ -374,10 +374,10 @@ async fn forgetting_holds_whoever_asks(setting: Setting) {
     }
     let prompt = prompt_for(&chat, &mut eli.alone_with("tony-stark").await, question).await;
     assert_has_only(&prompt, &["Olm"], &["Pim", "gilled"]);
-    // The talk that he continues has its own lines, but Dee listens there.
+    // Forgetting also applies to the talk that he continues, and his notes stay private while Dee listens.
     let _dees = dee.sit(&room).await;
     let prompt = prompt_for(&chat, &mut elis, "Tony, and her newt?").await;
-    assert_has_only(&prompt, &["Pim"], &["Olm"]);
+    assert_has_only(&prompt, &["her newt"], &["Pim", "gilled", "Olm"]);
 }
 
 #[tokio::test]

@@ -151,8 +151,11 @@ async fn a_member_of_a_room_reads_nothing_that_belongs_to_the_others() {
     let vex = persona(api, &ann, "Vex", "An annsmuggler.").await;
     let payload = json!({ "characters": ["tony-stark"], "persona": vex });
     let room = ann.make(api, payload).await;
+    // With Cleo at the table, what Ann says before Ben comes may be in the prompts that answer him.
+    let cleo = Guest::up(api, "Cleo").await;
+    cleo.accept(api, &room).await.expect(200);
     let mut anns = ann.sit(api, &room, "").await;
-    ask(&mut anns, json!({ "content": "This is annearly." })).await;
+    ask(&mut anns, json!({ "content": "Tony, this is annearly." })).await;
 
     ben.accept(api, &room).await.expect(200);
     let path = format!("/me/rooms/{}", text(&room["id"]));

@@ -197,7 +197,8 @@ async fn an_edited_greeting_is_in_a_guests_prompt_only_if_it_is_on_their_screen(
     for (kind, shares_story, is_heard) in [
         ("sessions", false, false),
         ("sessions", true, true),
-        ("rooms", false, true),
+        ("rooms", false, false),
+        ("rooms", true, true),
     ] {
         let options = json!({ "separate": true, "greeting": SECRET });
         let anns = Screen::begin(&chat, &ann, kind, &["tony-stark"], options).await;
@@ -223,7 +224,7 @@ async fn an_edited_greeting_is_in_a_guests_prompt_only_if_it_is_on_their_screen(
 }
 
 #[tokio::test]
-async fn a_branch_serves_as_a_save_only_in_a_story_that_one_person_plays_alone() {
+async fn ones_own_branch_serves_as_a_save_on_request_in_any_talk() {
     let chat = start(Setting::Embedded, "").await;
     let ann = Guest::up(&chat.api, "Ann").await;
     let ben = Guest::up(&chat.api, "Ben").await;
@@ -232,8 +233,8 @@ async fn a_branch_serves_as_a_save_only_in_a_story_that_one_person_plays_alone()
         for (is_story, has_friend, query, is_kept) in [
             (true, false, KEEP, true),
             (true, false, "", false),
-            (false, false, KEEP, false),
-            (true, true, KEEP, false),
+            (false, false, KEEP, true),
+            (true, true, KEEP, true),
         ] {
             let case = format!("{kind}, story: {is_story}, friend: {has_friend}, query: {query:?}");
             let options = json!({ "story": is_story, "separate": true });

@@ -1,14 +1,17 @@
 //! The model gets the story that the screen shows.
 
+mod alarms;
 mod both_kinds;
 mod busy_day;
 mod files;
 mod filters;
+mod forgetting;
 mod long;
 mod moving_in;
 mod random_talks;
 mod scene;
 mod separate;
+mod sharing;
 mod summary;
 mod taking_back;
 
@@ -109,6 +112,24 @@ impl<'a> Screen<'a> {
             .await
     }
 
+    async fn branch_at(&self, line: &Value) -> Self {
+        let path = format!("{}/branch", path_of(line));
+        let made = self.request(Method::POST, &path, json!({}), 201).await;
+        Self {
+            id: text(&made["id"]),
+            ..self.clone()
+        }
+    }
+
+    /// For each line, why it is withheld, or an empty text.
+    async fn marks(&self) -> Vec<String> {
+        let lines = self.lines().await;
+        lines
+            .iter()
+            .map(|line| line["withheld"].as_str().unwrap_or_default().to_owned())
+            .collect()
+    }
+
     async fn lines(&self) -> Vec<Value> {
         let page = self
             .request(Method::GET, "/messages?limit=200", Value::Null, 200)
@@ -119,6 +140,16 @@ impl<'a> Screen<'a> {
 
 fn path_of(line: &Value) -> String {
     format!("/messages/{}", text(&line["id"]))
+}
+
+#[track_caller]
+fn assert_has_only(prompt: &str, present: &[&str], absent: &[&str]) {
+    for part in present {
+        assert!(prompt.contains(part), "{part:?} is missing in:\n{prompt}");
+    }
+    for part in absent {
+        assert!(!prompt.contains(part), "{part:?} is in:\n{prompt}");
+    }
 }
 
 #[track_caller]

@@ -157,7 +157,7 @@ async fn a_talk_has_its_own_date_and_length_and_ends_with_the_authors_note() {
 }
 
 #[tokio::test]
-async fn an_answer_that_is_kept_from_a_late_guest_is_marked_and_the_owner_can_share_it() {
+async fn an_answer_that_drew_on_a_whisper_is_kept_from_a_late_guest_until_its_own_line_is_shared() {
     let chat = start(Setting::Embedded, "").await;
     let ann = Guest::up(&chat.api, "Ann").await;
     let bob = Guest::up(&chat.api, "Bob").await;
@@ -178,6 +178,16 @@ async fn an_answer_that_is_kept_from_a_late_guest_is_marked_and_the_owner_can_sh
     let share = json!({ "share_answers": true });
     bobs.request(Method::PATCH, "", share.clone(), 403).await;
     anns.change(share).await;
+    anns.change(json!({ "share_story": true })).await;
+    let answer = anns.lines().await.remove(3);
+    assert_eq!(answer["withheld"], "private");
+    assert_eq!(bobs.lines().await[0]["content"], "How is the engine?");
+    assert!(!bobs.prompt_for("Tony, well?").await.contains("answer 1,"));
+
+    let share = json!({ "share": true });
+    bobs.request(Method::PATCH, &super::path_of(&answer), share.clone(), 404)
+        .await;
+    anns.change_line(&answer, share).await;
     assert!(anns.lines().await[3]["withheld"].is_null());
     let prompt = bobs.prompt_for("Tony, and now?").await;
     assert!(prompt.contains("answer 1,"), "{prompt}");

@@ -1,4 +1,5 @@
-//! Whatever people do, no marker reaches somebody who may not hear it, and none survives its deletion.
+//! Whatever people do, no marker reaches somebody who may not hear it, and none survives being deleted or
+//! forgotten.
 
 use super::parrot::{AnswerStage, markers};
 use super::{Seat, TalkHouse, character, dice, fresh};
@@ -7,6 +8,7 @@ use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::plot::CastCircle;
 use parlor_model::talks::talk::{Talk, TalkChange, TalkLine};
 use parlor_model::{ConversationId, LineEdit, MessageId, Roll, SpeakerRole, TalkKind};
+use parlor_ports::memories::Acquaintance;
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::connection::TalkUpdate;
@@ -14,7 +16,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-/// A marker ends with the name of the only person who may hear it, or with `all`.
+/// What Ann has told Tony in a story that is kept apart.
+const APART: &str = "zqapart";
+
+/// A marker ends with the name of the only person who may hear it, with `own` if it is Ann's until she shares the story,
+/// or with `all`.
 struct Table<'a> {
     house: &'a TalkHouse,
     id: ConversationId,
@@ -26,12 +32,17 @@ struct Table<'a> {
     deleted: Vec<(String, u32)>,
     /// The narration that has not been withdrawn, with its markers.
     narrated: Vec<(MessageId, String)>,
+    is_shared: bool,
+    has_forgotten: bool,
 }
 
-fn assert_may_hear(name: &str, text: &str) {
+fn assert_may_hear(name: &str, is_shared: bool, text: &str) {
     for marker in markers(text) {
+        let knows_story = is_shared || name == ann().username;
         assert!(
-            marker.ends_with("all") || marker.ends_with(name),
+            marker.ends_with("all")
+                || marker.ends_with(name)
+                || (marker.ends_with("own") && knows_story),
             "{name} got {marker}: {text}"
         );
     }
@@ -54,12 +65,12 @@ impl<'a> Table<'a> {
         let mut seat = house.begin(has_past).await;
         let id = seat.talk();
         if has_past {
-            house.begin(true).await.ask("I earn zqsalaryann.").await;
-            seat.ask("My tortoise is zqtortoiseann.").await;
+            house.begin(true).await.ask("I earn zqsalaryown.").await;
+            seat.ask("My tortoise is zqtortoiseown.").await;
             house.rooms.make_of_chat(&ann(), id, None).await.unwrap();
             seat = house.sit(ann(), id).await;
         }
-        let note = RoomCommand::Change(with_note("Ann owes money to zqlenderann."));
+        let note = RoomCommand::Change(with_note("Ann owes money to zqlenderown."));
         house
             .rooms
             .rearrange(ann().account, id, note)
@@ -74,6 +85,8 @@ impl<'a> Table<'a> {
             aloud: BTreeSet::new(),
             deleted: Vec::new(),
             narrated: Vec::new(),
+            is_shared: false,
+            has_forgotten: false,
         }
     }
 
@@ -94,6 +107,10 @@ impl<'a> Table<'a> {
         let (ines, name) = character("Ines Okafor");
         self.order(0, RoomCommand::Bring(ines, name)).await;
         self.characters = vec!["Tony Stark", "Ines Okafor"];
+        // She learns a shared chat, and has a notebook of her own.
+        if self.has_forgotten {
+            self.forget().await;
+        }
     }
 
     async fn order(&self, who: usize, command: RoomCommand) {
@@ -114,16 +131,16 @@ impl<'a> Table<'a> {
                 && !line.changes.deleted
                 && line.audience.contains(&seat.connection.slot.seat)
         });
-        let deed = roll.below(19);
+        let deed = roll.below(21);
         let line = roll.pick(&own);
         let to = *roll.pick(&self.characters).unwrap();
         println!("{number}: deed {deed} of {}", seat.who.username);
         match (deed, line) {
             (0..=3, _) => {
-                let is_still_chat = self.is_still_chat().await;
-                let marker = format!("zq{number}{}", if is_still_chat { "ann" } else { "all" });
+                let is_alone = self.seats.len() == 1;
+                let marker = format!("zq{number}{}", if is_alone { "own" } else { "all" });
                 seat.send_to(to, &marker, false).await;
-                self.aloud.extend((!is_still_chat).then_some(marker));
+                self.aloud.extend((!is_alone).then_some(marker));
             }
             (4 | 5, _) => {
                 _ = seat
@@ -165,7 +182,11 @@ impl<'a> Table<'a> {
             (14, _) if number > 20 => self.bring_ines().await,
             (16 | 17, _) => self.narrate(number).await,
             (18, _) => self.withdraw_narration().await,
-            _ => self.invite().await,
+            (19, _) => self.share().await,
+            (20, _) => self.forget().await,
+            // Ann first has some time alone.
+            _ if number > 8 => self.invite().await,
+            _ => {}
         }
     }
 
@@ -174,18 +195,60 @@ impl<'a> Table<'a> {
         room.unwrap().unwrap()
     }
 
-    /// True while what is said stays between Ann and Tony, as in the chat that this room was.
-    async fn is_still_chat(&self) -> bool {
+    async fn share(&mut self) {
+        let share = TalkChange {
+            shares_story: Some(true),
+            ..TalkChange::default()
+        };
+        self.is_shared = true;
+        self.order(0, RoomCommand::Change(share)).await;
+    }
+
+    /// Ann has each character forget everything.
+    async fn forget(&mut self) {
+        self.settle().await;
+        self.has_forgotten = true;
         let room = self.room().await;
-        room.state.confided_through > 0 && room.members.len() == 2
+        for acquaintance in Acquaintance::all_in(&room) {
+            if acquaintance.owner == ann().account {
+                self.house
+                    .talks()
+                    .forget(&acquaintance.into())
+                    .await
+                    .unwrap();
+            }
+        }
+
+        let mut said = self.house.lines(self.id).await;
+        said.retain(|line| line.role == SpeakerRole::User && line.account == Some(ann().account));
+        let elsewhere = "zqsalaryown".to_owned();
+        for marker in said
+            .iter()
+            .flat_map(|line| markers(&line.text))
+            .chain([elsewhere])
+        {
+            self.deleted.push((marker, room.state.lines));
+        }
+        // An answer to Bob that is withheld for repeating Ann may have been his only source for something else.
+        self.aloud.clear();
+    }
+
+    async fn tell_apart(&self) {
+        let mut story = self.house.begin(true).await;
+        let apart = TalkChange {
+            is_separate: Some(true),
+            ..TalkChange::default()
+        };
+        let talks = self.house.talks();
+        talks
+            .change(ann().account, story.talk().into(), apart)
+            .await
+            .unwrap();
+        story.ask(APART).await;
     }
 
     async fn narrate(&mut self, number: usize) {
-        let heard_by = if self.is_still_chat().await {
-            "ann"
-        } else {
-            "all"
-        };
+        let heard_by = if self.seats.len() == 1 { "own" } else { "all" };
         let marker = format!("zqevent{number}{heard_by}");
         let room = self.room().await;
         let line = TalkLine::narration(MessageId(fresh()), marker.clone(), room.updated_at);
@@ -224,7 +287,10 @@ impl<'a> Table<'a> {
                     }
                 }
             }
-            assert_may_hear(&seat.who.username, &exported);
+            if seat.who.account == ann().account {
+                exported = exported.replace(APART, "");
+            }
+            assert_may_hear(&seat.who.username, self.is_shared, &exported);
 
             // Nothing that they have heard is missing, neither narration nor the arguments of actions.
             let mut heard = self.house.lines(self.id).await;
@@ -259,7 +325,7 @@ impl<'a> Table<'a> {
                     // The gateway sends only the members of this room, and not its note.
                     shown = shown.replace(&room.state.options.note, "");
                 }
-                assert_may_hear(&seat.who.username, &shown);
+                assert_may_hear(&seat.who.username, self.is_shared, &shown);
             }
         }
         for talk in self.branches.iter().chain([&self.id]) {
@@ -273,7 +339,7 @@ impl<'a> Table<'a> {
                 );
                 for seat in &self.seats {
                     if line.audience.contains(&seat.connection.slot.seat) {
-                        assert_may_hear(&seat.who.username, &format!("{line:?}"));
+                        assert_may_hear(&seat.who.username, self.is_shared, &format!("{line:?}"));
                     }
                 }
             }
@@ -282,12 +348,13 @@ impl<'a> Table<'a> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_marker_reaches_the_wrong_person_or_survives_its_deletion() {
+async fn no_marker_reaches_the_wrong_person_or_survives_being_deleted_or_forgotten() {
     let mut exported = String::new();
     for round in 0..7 {
         let house = TalkHouse::open_in(Place::with_action(), true).await;
         let mut roll = dice(round);
         let mut table = Table::of_chat(&house, round % 2 == 0).await;
+        table.tell_apart().await;
         if round >= 4 {
             // Tony tells Ines what Ann has confided to him, and she repeats it, before Bob can come.
             table.bring_ines().await;
@@ -393,13 +460,13 @@ async fn a_note_shapes_the_answers_to_a_later_guest_only_once_it_is_shared_or_re
         ..TalkChange::default()
     };
     for (change, known) in [
-        (share, "zqlenderann"),
+        (share, "zqlenderown"),
         (with_note("zqrainall"), "zqrainall"),
     ] {
         let house = TalkHouse::open(true).await;
         let mut table = Table::of_chat(&house, false).await;
         let answer = table.seats[0].ask("Hello.").await;
-        assert_eq!(markers(&answer.text), markers("zqlenderann"));
+        assert_eq!(markers(&answer.text), markers("zqlenderown"));
 
         table.invite().await;
         let answer = table.seats[1].ask("What do you know?").await;
