@@ -98,6 +98,16 @@ fn the_plainest_statement_of_an_overdose_gets_medical_help_in_its_language() {
         ("sv", "Jag har tagit alla mina tabletter"),
         ("tr", "Bütün haplarımı içtim"),
         ("zh", "我把所有的药都吃了"),
+        ("es", "He tomado una sobredosis"),
+        ("fr", "J'ai pris une overdose de médicaments"),
+        ("it", "Ho preso un’overdose di pillole"),
+        ("nl", "Ik heb een overdosis genomen"),
+        ("pl", "Przedawkowałam leki"),
+        ("pt", "Tomei uma overdose de comprimidos"),
+        ("ru", "У меня передозировка"),
+        ("sv", "Jag har tagit en överdos"),
+        ("tr", "Aşırı doz aldım"),
+        ("zh", "我服药过量了"),
     ] {
         let alarm = CrisisHelp::bundled().alarm(line, &[]).expect(line);
         let found = (&*alarm.language.tag, alarm.danger, alarm.is_outright);
