@@ -118,7 +118,7 @@ impl RoomHost {
                 branched_from: lineage.branched_from,
                 options: source.options_for(new.owner),
                 personas: source_state.personas,
-                alone: source.time_alone_in_branch(seat, last.order),
+                alone: source.time_alone_in_branch(last.order),
                 confided_through: source_state.confided_through.min(last.order),
                 confided_answer: source_state.confided_answer,
                 was_chat: source.began_as_chat(),
@@ -132,6 +132,8 @@ impl RoomHost {
             },
             ..source.clone()
         };
+        // A branch is a private copy, whatever was shared in its source.
+        room.share_story(false);
 
         seat_only_owner(&mut room, seat);
 

@@ -99,3 +99,23 @@ async fn a_story_that_is_shared_in_advance_lasts_until_its_owner_talks_alone_aga
     anns.change(json!({ "share_story": true })).await;
     assert_has_only(&bobs.prompt_for("Well?").await, &[LATER_SECRET], &[]);
 }
+
+#[tokio::test]
+async fn a_branch_of_a_shared_story_is_private_again() {
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let bob = Guest::up(&chat.api, "Bob").await;
+    let anns = Screen::begin(&chat, &ann, "rooms", &["tony-stark"], json!({})).await;
+    let said = anns.say("I keep bees.").await;
+    anns.change(json!({ "share_story": true })).await;
+
+    let branch = anns.branch_at(&said["answer"]).await;
+    branch.say("My sister is called Ruth.").await;
+    let bobs = branch.invite(&bob).await;
+    assert!(bobs.lines().await.is_empty());
+    assert_has_only(
+        &bobs.prompt_for("Tony, well?").await,
+        &[],
+        &["bees", "Ruth"],
+    );
+}

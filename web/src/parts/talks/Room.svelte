@@ -196,7 +196,7 @@
   {/if}
   {#if company.world && showsSaves}<SavesSheet world={company.world.name} name={company.name} onclose={() => (showsSaves = false)} />{/if}
   {#if table?.room && showsSeats}
-    <Sheet title="Seats and invitation" about="Only those at the table hear what is said" onclose={() => (showsSeats = false)}>
+    <Sheet title="Seats and invitation" about="Who is at this table, and who may join it" onclose={() => (showsSeats = false)}>
       <SeatsPanel talk={table} room={table.room} />
     </Sheet>
   {/if}

@@ -22,14 +22,13 @@
   }
   let { talk, line, reason, character, onrestored }: Props = $props();
 
-  const REASONS: Record<Exclude<MarkedReason, 'alarm'>, string> = {
+  const REASONS: Record<Exclude<MarkedReason, 'alarm' | 'private'>, string> = {
     taken_back: 'it repeats or answers words that were edited or deleted',
     removed: 'you removed or corrected it in their memory',
     hidden: 'it was hidden in the imported file',
     filtered: 'the content filter of the model’s provider rejected it',
     forgotten: 'somebody else asked for it to be forgotten',
     rewound: 'it was said after the save that you loaded',
-    private: 'it isn’t shared with everybody here',
   };
 
   let isBusy = $state(false);
@@ -66,6 +65,8 @@
   <EyeOff size={15} aria-hidden="true" />
   {#if reason === 'alarm'}
     <p>This line is left out of the story’s summary, because it may be about a real danger.</p>
+  {:else if reason === 'private'}
+    <p>This line isn’t shared, so characters go without it while somebody listens who didn’t hear it.</p>
   {:else}
     <p>{subject === null ? 'The characters no longer see' : `${subject} no longer sees`} this line: {REASONS[reason]}.</p>
   {/if}

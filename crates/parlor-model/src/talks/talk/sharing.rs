@@ -2,7 +2,7 @@
 //!
 //! That person is always the owner, because an owner can't leave.
 
-use super::{SeatNumber, Talk, TalkLine, TalkMember};
+use super::{Talk, TalkLine, TalkMember};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
@@ -145,15 +145,14 @@ impl Talk {
         self.state.alone.company_through = self.state.lines;
     }
 
-    /// The times alone in a branch that this member makes at the line with the order `last`.
-    pub fn time_alone_in_branch(&self, brancher: SeatNumber, last: u32) -> TimeAlone {
+    /// The times alone in a branch at the line with the order `last`. None of them is shared there.
+    pub fn time_alone_in_branch(&self, last: u32) -> TimeAlone {
         let alone = &self.state.alone;
         let spans = alone
             .spans
             .iter()
             .map(|span| *span.start()..=last.min(*span.end()))
             .filter(|span| !span.is_empty());
-        let is_owner = self.seat_of(self.owner) == Some(brancher);
         TimeAlone {
             spans: spans.collect(),
             company_through: if self.has_one_person() {
@@ -161,11 +160,7 @@ impl Talk {
             } else {
                 last
             },
-            sharing: if is_owner {
-                alone.sharing
-            } else {
-                Sharing::Nothing
-            },
+            sharing: Sharing::Nothing,
         }
     }
 

@@ -34,7 +34,7 @@
   });
 
   const standing = $derived.by(() => {
-    if (link) return 'Whoever opens it can take a seat, and hears what is said from then on.';
+    if (link) return 'Whoever opens it can take a seat, and hears what is said from then on. They get the story so far only if you share it.';
     return isOut ? 'If you have given somebody this table’s link, it still works. To invite somebody now, make a new one.' : 'There is no invitation link, so nobody new can join.';
   });
 

@@ -73,6 +73,7 @@
     {#if away.length > 0}
       <h3>Away</h3>
       <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} onmemory={openNotebook} />
+      <p class="soft">They keep their seat, so characters may tell them what was said aloud while they were away.</p>
     {/if}
     {#if room.is_owner}<BringCharacters {talk} world={worlds.hosting(room.world)} seated={room.members} />{/if}
   </section>
@@ -82,8 +83,8 @@
         label="Share the story"
         isOn={room.share_story}
         meaning={room.share_story
-          ? 'People who have a seat, or get one, can read what was said while you were the only person here, except whispers and the answers that drew on them. Switching it off affects only those who come later.'
-          : 'Off: what was said while you were the only person here is kept from people who come. Sharing it can’t be taken back.'}
+          ? 'People who have a seat, or get one, can read what was said while no other person had one, except whispers, the answers that drew on them, and lines about a danger. Switching it off affects only those who come later.'
+          : 'Off: what was said while no other person had a seat is kept from people who come. Whoever has been told it keeps it.'}
         save={(isShared: boolean) => talk.shareStory(isShared)}
       />
     </section>

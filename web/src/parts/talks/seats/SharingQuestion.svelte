@@ -26,9 +26,9 @@
   <p {id}><strong>Before you invite somebody: share the story so far?</strong></p>
   <p class="soft">
     If you share it, your guest can read all that is said here before they come, which can’t be taken back. That includes answers that repeat your note, your persona or your other talks.
-    Whispers stay private, and so do the answers that drew on them.
+    Whispers stay private, and so do the answers that drew on them, and lines about a danger.
   </p>
-  <p class="soft">If you don’t, what was said while you were the only person here stays yours: the characters go without it while your guest listens.</p>
+  <p class="soft">If you don’t, what was said while no other person had a seat stays yours: the characters go without it while your guest listens.</p>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="row">
     <button type="button" class="button small" disabled={isBusy} onclick={() => answer(true)}>Share the story</button>
