@@ -164,7 +164,17 @@ pub(crate) async fn serve(
     dir: &Path,
     settings: &str,
 ) -> anyhow::Result<(RunningServer, Api)> {
-    let mut server = start(setting, dir, settings, &[])?;
+    serve_worlds(setting, dir, settings, &[]).await
+}
+
+/// Like [`serve`], with further worlds and flags.
+pub(crate) async fn serve_worlds(
+    setting: &Setting,
+    dir: &Path,
+    settings: &str,
+    args: &[&str],
+) -> anyhow::Result<(RunningServer, Api)> {
+    let mut server = start(setting, dir, settings, args)?;
     let (line, _) = server.line(|line| address_in(line).is_some()).await?;
     let gateway = address_in(&line).context("it has an address")?;
     Ok((server.drain(), Api::new(format!("http://{gateway}"))))

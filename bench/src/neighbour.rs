@@ -1,5 +1,7 @@
 //! Measures how long one person waits for a scripted answer while another sends 30 expensive requests at once.
 
+mod strangers;
+
 use crate::memory_load::serve;
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
@@ -40,7 +42,7 @@ async fn measure_store(
     let dir = tempfile::tempdir()?;
     let settings = format!("llm = \"none\"\n{settings}");
     let (server, api) = serve(setting, dir.path(), &settings).await?;
-    let mut neighbours = Neighbours::meet(api, store, report).await?;
+    let mut neighbours = Neighbours::meet(api, ["busy", "quiet"], store, report).await?;
 
     let idle = async {
         tokio::time::sleep(Duration::from_secs(3)).await;
@@ -49,7 +51,9 @@ async fn measure_store(
     neighbours.talk_beside("nothing", idle).await?;
     neighbours.use_one_long_chat().await?;
     neighbours.use_many_chats().await?;
-    server.stop().await
+    server.stop().await?;
+
+    strangers::measure(setting, store, &settings, report).await
 }
 
 /// A busy person, and a quiet one whose waits are reported.
@@ -64,9 +68,14 @@ struct Neighbours<'a> {
 }
 
 impl<'a> Neighbours<'a> {
-    async fn meet(api: Api, store: &'a str, report: &'a mut Report) -> anyhow::Result<Self> {
-        let busy = Signed::up(&api, "busy").await;
-        let quiet = Signed::up(&api, "quiet").await;
+    async fn meet(
+        api: Api,
+        [busy, quiet]: [&str; 2],
+        store: &'a str,
+        report: &'a mut Report,
+    ) -> anyhow::Result<Self> {
+        let busy = Signed::up(&api, busy).await;
+        let quiet = Signed::up(&api, quiet).await;
         let begin = api
             .request(Method::POST, "/me/sessions")
             .bearer_auth(&quiet.token)

@@ -41,6 +41,7 @@ pub use service::{
 };
 pub use sign_up::SignUp;
 pub use signing::ACCESS_LIFE;
+pub use throttle::network;
 pub use token::{AUDIENCE, ISSUER, Signer, VerifiedToken, Verifier, key_set};
 
 use chrono::{DateTime, Utc};

@@ -30,6 +30,9 @@ pub const LORE_KEY_BYTES_MAX: usize = 1_000;
 pub const LORE_KEYS_BYTES_MAX: usize = 256 << 10;
 /// Maximum number of regular expressions used from a lorebook, across all entries.
 pub const LORE_PATTERNS_MAX: usize = 100;
+/// Maximum length of all those regular expressions together, in characters, with each repetition written out. At worst,
+/// a search takes this many steps for each byte of text.
+pub const LORE_PATTERNS_LENGTH_MAX: usize = 4_000;
 /// Maximum number of keys with a name macro (`{{user}}`) used from a lorebook, across all entries.
 pub const LORE_NAMED_KEYS_MAX: usize = 100;
 /// Largest regular expression, compiled, in bytes.

@@ -25,6 +25,8 @@ pub struct OpeningRequest {
     pub message: Option<String>,
     /// Use no language model for this conversation, or for the gossip that follows from it.
     pub is_scripted: bool,
+    /// A visitor has written the topic or the first line.
+    pub is_of_visitor: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -63,9 +65,11 @@ impl Engine {
             return Err(OpeningError::EmptyMessage);
         }
 
+        let has_outside_bot = from.has_dedicated_inbox() || to.has_dedicated_inbox();
         let conversation = Conversation {
             id: ConversationId::derive(key, self.world().name.as_str())
-                .scripted_if(request.is_scripted),
+                .scripted_if(request.is_scripted)
+                .of_visitor_if(request.is_of_visitor || has_outside_bot),
             world: self.world().name.clone(),
             kind: ConversationKind::Duet,
             parent_id: None,

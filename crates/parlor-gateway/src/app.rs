@@ -1,7 +1,8 @@
 //! The gateway: options in, router out.
 
 use crate::admission::{
-    AccountGate, limit_requests, mark_operator, require_storage, restrict_players,
+    AccountGate, NetworkGate, limit_networks, limit_requests, mark_operator, require_storage,
+    restrict_players,
 };
 use crate::api::accounts::me::sign_ins;
 use crate::api::chat::elsewhere;
@@ -145,7 +146,7 @@ fn all_routes(app: &AppState) -> Router {
     // The routes that wait for a model get their own middleware, with a longer deadline.
     let origins = Origins::new(&options.allowed_origins);
     let openai_routes = with_common_middleware(
-        v1::router(app.clone()),
+        with_network_limits(v1::router(app.clone()), &app.network_gate),
         guard.clone().with_origins(origins.clone()),
         options.limits.waiting_for_model(),
         &app.memory,
@@ -157,12 +158,16 @@ fn all_routes(app: &AppState) -> Router {
 
     let trial_routes = routes::model_trials().merge(routes::world_editor());
     let trials = with_common_middleware(
-        trial_routes.with_state(app.clone()).into(),
+        with_network_limits(
+            trial_routes.with_state(app.clone()).into(),
+            &app.network_gate,
+        ),
         guard.clone(),
         options.limits.waiting_for_model(),
         &app.memory,
     );
 
+    let router = with_network_limits(router, &app.network_gate);
     let router = with_common_middleware(router, guard, options.limits, &app.memory)
         .merge(trials)
         .merge(openai_routes)
@@ -339,6 +344,11 @@ fn fallback_router(aliases: Aliases, page: Option<AppState>) -> Router {
         Some(app) => router.layer(from_fn_with_state(app, serve_page_as_fallback)),
         None => router,
     }
+}
+
+/// Limits the callers of a router who are on other machines, and have no account or key.
+pub(crate) fn with_network_limits(router: Router, gate: &Arc<NetworkGate>) -> Router {
+    router.layer(from_fn_with_state(gate.clone(), limit_networks))
 }
 
 /// Wraps a router in the middleware that every request passes through; the last layer is the outermost.

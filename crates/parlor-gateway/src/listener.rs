@@ -1,18 +1,21 @@
 //! The small listener that every role has: health, readiness and metrics. A character's listener also serves its
 //! world's aliases, which start a conversation with that character speaking first.
 
+use crate::admission::{NetworkGate, NetworkLimits};
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
 use crate::api::routes;
-use crate::app::{chat_router, with_common_middleware};
+use crate::app::{chat_router, with_common_middleware, with_network_limits};
 use crate::auth::AuthService;
 use crate::limits::RequestLimits;
 use crate::middleware::guard::HostGuard;
+use crate::operator::Ops;
 use crate::request_memory::RequestMemory;
 use axum::Router;
-use parlor_model::Slug;
+use parlor_accounts::Auth;
 use parlor_model::id::Ids;
+use parlor_model::{Slug, SystemClock};
 use parlor_ports::bus::Bus;
 use parlor_ports::store::Store;
 use parlor_services::director::Director;
@@ -48,6 +51,9 @@ pub struct RoleTrigger {
     pub world: Arc<World>,
     /// The first speaker.
     pub from: Slug,
+    /// True if a language model writes the lines.
+    pub uses_model: bool,
+    pub networks: NetworkLimits,
     pub director: Arc<dyn Director>,
     pub ids: Ids,
 }
@@ -56,7 +62,7 @@ pub struct RoleTrigger {
 pub fn role_router(options: RoleListener) -> Router {
     let vitals = Vitals {
         role: options.role,
-        store: options.store,
+        store: options.store.clone(),
         bus: options.bus,
         metrics: options.metrics,
         auth: None,
@@ -79,10 +85,13 @@ pub fn role_router(options: RoleListener) -> Router {
     let mut alias_paths = HashSet::new();
     if let Some(trigger) = options.trigger {
         let from = Some(trigger.from.as_str());
-        let aliases = Aliases::new(&[trigger.world], from, trigger.director, trigger.ids);
+        let aliases = Aliases::new(&[trigger.world], from, trigger.director, trigger.ids)
+            .with_model(trigger.uses_model);
         alias_paths.extend(aliases.paths().cloned());
-        let alias_router = Router::new().fallback(alias_or_nothing);
-        router = router.fallback_service(alias_router.with_state(aliases));
+        let auth = Auth::new(options.store, Arc::new(SystemClock));
+        let gate = NetworkGate::new(trigger.networks, auth, Ops::default());
+        let alias_router = Router::new().fallback(alias_or_nothing).with_state(aliases);
+        router = router.fallback_service(with_network_limits(alias_router, &gate));
     }
     let guard = HostGuard::new(&options.allowed_hosts, alias_paths);
     with_common_middleware(

@@ -23,7 +23,7 @@ use parlor_services::worlds::Worlds;
 use parlor_telemetry::metric::LIVE_READERS;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{broadcast, watch};
+use tokio::sync::{Mutex, broadcast, watch};
 use tokio_util::sync::CancellationToken;
 
 /// Maximum number of changes per read, and thus per batch.
@@ -45,6 +45,8 @@ pub(crate) struct LiveView {
     worlds: Worlds,
     batches: broadcast::Sender<Arc<FrameBatch>>,
     reader_count: watch::Sender<usize>,
+    /// Readers that are far behind read the store in turn, so that many of them don't slow the server down.
+    catching_up: Mutex<()>,
     readers_max: usize,
     keep_alive: Duration,
 }
@@ -56,6 +58,7 @@ impl LiveView {
             worlds: options.worlds.clone(),
             batches: broadcast::Sender::new(RING_BATCHES),
             reader_count: watch::Sender::new(0),
+            catching_up: Mutex::default(),
             readers_max: options.limits.live_readers_max,
             keep_alive: options.limits.live_keep_alive,
         }

@@ -1,5 +1,6 @@
 //! The options for a gateway.
 
+use crate::admission::NetworkLimits;
 use crate::auth::AuthService;
 use crate::limits::RequestLimits;
 use crate::operator::Ops;
@@ -82,6 +83,7 @@ pub struct GatewayOptions {
     pub limits: RequestLimits,
     /// Counts each person's costly requests.
     pub quota: Arc<dyn RequestQuota>,
+    pub networks: NetworkLimits,
     /// Whether to serve the web page as well as the API.
     pub serves_page: bool,
     /// Who may stop and start roles, replay and drop dead letters.

@@ -155,6 +155,11 @@ impl Problem {
         self
     }
 
+    pub(crate) fn with_detail(mut self, detail: String) -> Self {
+        self.details.detail = detail;
+        self
+    }
+
     /// A human-readable explanation of what is wrong and how to fix it.
     pub fn detail(&self) -> &str {
         &self.details.detail
@@ -297,9 +302,7 @@ impl From<TalkError> for Problem {
             }
             TalkError::StorageFull(_) => Self::conflict("storage_full", detail),
             TalkError::WithHelp { help, refusal } => {
-                let mut problem = Self::from(*refusal);
-                problem.details.detail = detail;
-                problem.with("help", help)
+                Self::from(*refusal).with_detail(detail).with("help", help)
             }
             TalkError::Full(_) => retry_later("full", detail, 5),
             TalkError::TooFast(wait) => retry_later("too_fast", detail, wait.as_secs()),

@@ -1,7 +1,7 @@
 //! What the handlers share: the worlds and the ports.
 
 use crate::access::Viewer;
-use crate::admission::AccountGate;
+use crate::admission::{AccountGate, NetworkAllowance, NetworkGate};
 use crate::inboxes::{self, InboxAddress};
 use crate::json;
 use crate::limits::RequestLimits;
@@ -16,6 +16,7 @@ use parking_lot::Mutex;
 use parlor_accounts::Auth;
 use parlor_characters::Characters;
 use parlor_engine::companions::CompanionRules;
+use parlor_engine::mechanics::exchange_limit::expected_lines;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug};
 use parlor_ports::presence::{ROLES_MAX, RoleReport, RoleStatus};
 use parlor_services::chat::Chat;
@@ -42,6 +43,7 @@ pub(crate) struct AppParts {
     pub(crate) live: Arc<LiveView>,
     pub(crate) auth: Auth,
     pub(crate) admission: Arc<AccountGate>,
+    pub(crate) network_gate: Arc<NetworkGate>,
     pub(crate) memory: RequestMemory,
     pub(crate) talks: Talks,
     pub(crate) characters: Characters,
@@ -115,6 +117,7 @@ impl AppState {
 
         Self(Arc::new(AppParts {
             admission: Arc::new(admission),
+            network_gate: NetworkGate::new(options.networks.clone(), auth.clone(), options.ops),
             memory: RequestMemory::new(talks.data_cache()),
             auth,
             talks,
@@ -268,6 +271,33 @@ impl AppState {
                     .await?;
         }
         Ok(state)
+    }
+
+    /// How many answers `lines` lines of a world's own life cost the caller's network.
+    pub(crate) async fn answers_in(
+        &self,
+        world: &World,
+        allowance: &NetworkAllowance,
+        lines: u32,
+    ) -> Result<u64, Problem> {
+        if !allowance.is_limited() {
+            return Ok(0);
+        }
+        let state = self.world_state(&Viewer::from(None), world).await?;
+        let uses_model = state.own_life.is_some_and(|life| life.uses_model);
+        Ok(if uses_model { lines.into() } else { 0 })
+    }
+
+    /// Admits a conversation that the caller begins in a world, or a run of its travellers.
+    pub(crate) async fn admit_conversation(
+        &self,
+        world: &World,
+        allowance: &NetworkAllowance,
+    ) -> Result<(), Problem> {
+        let answers = self
+            .answers_in(world, allowance, expected_lines(world))
+            .await?;
+        allowance.admit_conversation(answers).await
     }
 
     /// The conversation with this id, if the viewer may see it. Somebody else's conversation is reported as unknown.

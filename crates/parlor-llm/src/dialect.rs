@@ -322,6 +322,15 @@ impl LlmDialect {
         }
     }
 
+    async fn limits_in_talks(&self, speaker: &Arc<Character>) -> PromptLimits {
+        // The limits depend only on the speaker and on being in a talk, so an empty prompt with any dice will do.
+        let prompt = Prompt {
+            chat: Some(Box::default()),
+            ..Prompt::new(speaker.clone(), Purpose::Reply, Dice::new(0, Uuid::nil()))
+        };
+        self.limits(&prompt).await
+    }
+
     fn request(&self, prompt: &Prompt, limits: &PromptLimits) -> ModelRequest {
         let built = prompt::build(prompt, limits);
         if built.report.persona_cut {
@@ -429,12 +438,16 @@ impl LlmDialect {
 #[async_trait]
 impl ChatModel for LlmDialect {
     async fn context_tokens(&self, speaker: &Arc<Character>) -> Option<u32> {
-        // The limits depend only on the speaker and on being in a talk, so an empty prompt with any dice will do.
-        let prompt = Prompt {
-            chat: Some(Box::default()),
-            ..Prompt::new(speaker.clone(), Purpose::Reply, Dice::new(0, Uuid::nil()))
-        };
-        Some(self.limits(&prompt).await.context_tokens_max)
+        Some(self.limits_in_talks(speaker).await.context_tokens_max)
+    }
+
+    async fn context_ceiling(&self, speaker: &Arc<Character>) -> Option<u32> {
+        let limits = self.limits_in_talks(speaker).await;
+        match self.choice_for(speaker) {
+            // Only the default size grows, as far as the model's context allows.
+            ModelChoice::Model(model) if limits.has_modest_memory => model.context_tokens().await,
+            _ => Some(limits.context_tokens_max),
+        }
     }
 
     async fn memory_budget(&self, prompt: &Prompt) -> MemoryBudget {

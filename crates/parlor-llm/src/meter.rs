@@ -15,6 +15,7 @@ use parlor_services::daily_limits::{limits_of, own_life_limits_of};
 use parlor_world::World;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
@@ -31,7 +32,9 @@ pub struct UsageMeter {
     store: Arc<dyn UsageStore>,
     pub(super) clock: Arc<dyn Clock>,
     budgets: Mutex<BTreeMap<Slug, Arc<BudgetShares>>>,
-    pub(super) server_budget: BudgetShares,
+    server_budget: BudgetShares,
+    /// True while the server's budget has only the limit for hosted models.
+    has_default_limit: AtomicBool,
     counts: Mutex<UsageCounts>,
     /// The latest failure of each model, until it is written to the store.
     failures: Mutex<BTreeMap<String, ModelFailure>>,
@@ -52,6 +55,7 @@ impl UsageMeter {
         Arc::new(Self {
             people: PersonLedger::new(store.clone(), clock.clone(), rules),
             server_budget: BudgetShares::new(None, &store, &clock),
+            has_default_limit: AtomicBool::new(false),
             store,
             clock,
             budgets: Mutex::default(),
@@ -62,8 +66,22 @@ impl UsageMeter {
 
     /// Sets what all worlds together may spend in a day. What they have already spent today counts.
     pub fn limit_server(&self, limits: DailyLimits) {
+        self.has_default_limit.store(false, Ordering::Relaxed);
         self.server_budget
             .set_limits(limits, DailyLimits::default());
+    }
+
+    /// Applies [`DailyLimits::OF_HOSTED_MODELS`] instead of limits that the operator has set.
+    pub fn limit_hosted_models(&self) {
+        self.has_default_limit.store(true, Ordering::Relaxed);
+        self.server_budget
+            .set_limits(DailyLimits::OF_HOSTED_MODELS, DailyLimits::default());
+    }
+
+    /// The server's budget, unless it has only the default limit and the call needs none.
+    pub(super) fn server_budget(&self, needs_default_limit: bool) -> Option<&BudgetShares> {
+        let applies = needs_default_limit || !self.has_default_limit.load(Ordering::Relaxed);
+        applies.then_some(&self.server_budget)
     }
 
     /// The budget of `world`, which all its models share.

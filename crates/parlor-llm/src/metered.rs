@@ -15,6 +15,7 @@ use chrono::NaiveDate;
 use metrics::counter;
 use parlor_model::{Slug, TokenCount, TokenPrice};
 use parlor_ports::usage::{BudgetDay, BudgetPart, Usage};
+use parlor_services::daily_limits::limits_of;
 use parlor_telemetry::metric;
 use parlor_world::World;
 use std::ops::ControlFlow;
@@ -33,6 +34,7 @@ impl UsageMeter {
     /// Wraps `model` so that its calls count against the budget of `world`.
     pub fn metered(self: &Arc<Self>, model: Arc<dyn Model>, world: &World) -> Arc<dyn Model> {
         Arc::new(MeteredModel {
+            needs_default_limit: !model.habits().is_local && limits_of(world).is_unlimited(),
             model,
             world: world.name.clone(),
             budget: self.budget_of(world),
@@ -46,6 +48,8 @@ struct MeteredModel {
     model: Arc<dyn Model>,
     world: Slug,
     budget: Arc<BudgetShares>,
+    /// True for a hosted model in a world that sets no daily limit.
+    needs_default_limit: bool,
     meter: Arc<UsageMeter>,
 }
 
@@ -130,11 +134,9 @@ impl MeteredModel {
         tokens_in: u64,
     ) -> Result<CallTickets<'_>, ModelError> {
         let share = BudgetShare::of(request);
-        let server_budgets = self.meter.server_budget.paying_for(share);
-        let budgets: Vec<_> = self
-            .budget
-            .paying_for(share)
-            .chain(server_budgets)
+        let budgets: Vec<_> = std::iter::once(&*self.budget)
+            .chain(self.meter.server_budget(self.needs_default_limit))
+            .flat_map(|budgets| budgets.paying_for(share))
             .collect();
         // This runs at most twice: with the full reasoning budget, and then with the smallest.
         loop {

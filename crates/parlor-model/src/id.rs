@@ -83,6 +83,8 @@ pub type SeatNumber = u32;
 
 /// Bytes 6 to 8 of a scripted conversation's id: version 8 (custom) in 24 bits that no random id has.
 const SCRIPTED_MARK: [u8; 3] = [0x85, 0xc2, 0x9d];
+/// Bytes 9 to 12 of the id of a conversation that has a visitor's words.
+const VISITOR_MARK: [u8; 4] = [0x71, 0x51, 0x70, 0x12];
 
 impl ConversationId {
     /// Marks the id, if `is_scripted`, as that of a conversation that uses no language model. Every envelope and
@@ -99,6 +101,27 @@ impl ConversationId {
     /// True if the conversation uses no language model.
     pub fn is_scripted(self) -> bool {
         self.0.as_bytes()[6..9] == SCRIPTED_MARK
+    }
+
+    /// Marks the id, if `has_visitor_words`, as that of a conversation whose topic or lines a visitor or an outside bot
+    /// writes.
+    #[must_use]
+    pub fn of_visitor_if(self, has_visitor_words: bool) -> Self {
+        let mut bytes = self.0.into_bytes();
+        if has_visitor_words {
+            bytes[9..13].copy_from_slice(&VISITOR_MARK);
+        }
+        Self(Uuid::from_bytes(bytes))
+    }
+
+    pub fn is_of_visitor(self) -> bool {
+        self.0.as_bytes()[9..13] == VISITOR_MARK
+    }
+
+    /// True if this conversation may be recalled in `asking`, or in a talk with people for `None`. A visitor's words are
+    /// recalled only in visitors' conversations, because any other would pass them on to people's talks.
+    pub fn is_recalled_in(self, asking: Option<Self>) -> bool {
+        !self.is_of_visitor() || asking.is_some_and(Self::is_of_visitor)
     }
 }
 

@@ -92,6 +92,12 @@ pub struct DailyLimits {
 }
 
 impl DailyLimits {
+    /// What a server's hosted models may spend unless its operator has set any daily limit.
+    pub const OF_HOSTED_MODELS: Self = Self {
+        calls_max: Some(2_000),
+        tokens_max: None,
+    };
+
     /// The share of these limits for a world's own life. The last quarter of the budget is reserved for people.
     #[must_use]
     pub fn for_own_life(self) -> Self {

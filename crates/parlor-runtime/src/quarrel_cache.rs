@@ -130,9 +130,10 @@ impl QuarrelCache {
     ) -> SceneQuarrels {
         let since = self.rules.remembered_since(now);
         let mut quarrels = self.book.lock().of(&character.name, here, since);
-        quarrels
-            .grudges
-            .retain(|grudge| is_remembered(world, &grudge.cause));
+        quarrels.grudges.retain(|grudge| {
+            let cause = &grudge.cause;
+            is_remembered(world, cause) && cause.conversation_id.is_recalled_in(Some(here))
+        });
         quarrels
     }
 

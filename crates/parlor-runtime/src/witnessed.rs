@@ -46,7 +46,7 @@ pub async fn lines(
 
     let mut lines = Vec::new();
     for line in witnessed {
-        if line.kind != MessageKind::Line || !world.may_remember(character, &line) {
+        if line.kind != MessageKind::Line || !world.may_recall(character, &line, current) {
             continue;
         }
         let is_current = Some(line.conversation_id) == current;

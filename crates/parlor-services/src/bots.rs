@@ -178,6 +178,31 @@ impl BotRequest {
         }
         self
     }
+
+    /// How many bytes of text the request stores; `None` if it adds nothing to the store.
+    pub fn stored_bytes(&self) -> Option<usize> {
+        match self {
+            Self::Open { topic, text, .. } => Some(topic.iter().chain(text).map(String::len).sum()),
+            Self::Say { text, .. } | Self::Post { text, .. } | Self::Reply { text, .. } => {
+                Some(text.len())
+            }
+            Self::Register { .. }
+            | Self::Repost { .. }
+            | Self::Like { .. }
+            | Self::Follow { .. } => Some(0),
+            Self::Renew { .. }
+            | Self::Leave { .. }
+            | Self::Unfollow { .. }
+            | Self::List { .. }
+            | Self::Inboxes { .. }
+            | Self::Feed { .. }
+            | Self::Posts { .. }
+            | Self::Profile { .. }
+            | Self::Replies { .. }
+            | Self::Timeline { .. }
+            | Self::Trends { .. } => None,
+        }
+    }
 }
 
 /// A bot, as a reply lists it.

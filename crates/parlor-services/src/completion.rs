@@ -82,6 +82,8 @@ pub enum AnswerEnding {
 /// Why there is no answer.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum CompletionError {
+    #[error("the request is too long for the model's context")]
+    TooLong,
     #[error("there is no character '{0}/{1}'")]
     UnknownCharacter(Slug, Slug),
     /// Too many concurrent requests; worth retrying soon.
@@ -102,6 +104,8 @@ pub enum CompletionError {
 pub struct CompletionListener {
     /// Receives the line as it is generated, as [`crate::dialect::Dialect::speak_in_pieces`] streams it.
     pub pieces: Option<mpsc::Sender<String>>,
+    /// Called once little is left to do but to wait for the words. For a large request that is never so.
+    pub on_prepared: Option<fn()>,
 }
 
 /// Characters that answer any caller.

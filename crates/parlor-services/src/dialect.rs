@@ -197,6 +197,11 @@ pub trait ChatModel: Send + Sync {
         None
     }
 
+    /// How many tokens such a prompt can grow to for a text that can't be left out; `None` if that is not known.
+    async fn context_ceiling(&self, _speaker: &Arc<Character>) -> Option<u32> {
+        None
+    }
+
     /// How the model's context is shared between the talk and memories. The memories in the prompt don't affect that.
     async fn memory_budget(&self, prompt: &Prompt) -> MemoryBudget;
 

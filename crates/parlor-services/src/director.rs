@@ -19,6 +19,8 @@ pub struct StartRequest {
     pub message: Option<String>,
     /// True if it must not use a language model.
     pub is_scripted: bool,
+    /// True if a visitor has written the topic or the first line.
+    pub is_of_visitor: bool,
     /// The account whose budget pays for its lines, and for the gossip that comes of it.
     pub payer: Option<Uuid>,
     /// An idempotency key from which the ids are derived: the same key starts only one conversation. Random if the

@@ -15,6 +15,9 @@ use std::thread::JoinHandle;
 /// Log size in pages (4 KiB) that triggers a checkpoint: 32 MiB. A page written ten times since the last checkpoint
 /// is copied once.
 const CHECKPOINT_AT: i64 = 8_192;
+/// A shorter log is left alone, however full the disk is: 1 MiB.
+const TRUNCATED_PAGES_MIN: i64 = 256;
+const PAGE_BYTES: u64 = 4 << 10;
 
 /// A handle on the thread.
 pub(crate) struct Checkpoints {
@@ -62,6 +65,11 @@ fn run(conn: &Connection, commits: &Receiver<()>) {
 fn checkpoint_if_long(conn: &Connection) -> Result<()> {
     // `NOOP` only reports the log's size.
     let log = checkpoint(conn, "NOOP")?;
+    if endangers_disk(conn, &log) {
+        checkpoint(conn, "TRUNCATE")?;
+        return Ok(());
+    }
+
     // Past the maximum the writer checkpoints. Both at once would block each other, and the log would never restart.
     if log.pages - log.checkpointed_pages >= CHECKPOINT_AT
         && log.pages < i64::from(connect::LOG_PAGES_MAX)
@@ -69,6 +77,14 @@ fn checkpoint_if_long(conn: &Connection) -> Result<()> {
         checkpoint(conn, "PASSIVE")?;
     }
     Ok(())
+}
+
+/// True if the log is more than half as large as the disk's free space. A checkpoint needs up to the log's size again, so
+/// the log must give its space back before that no longer fits.
+fn endangers_disk(conn: &Connection, log: &WalSize) -> bool {
+    log.pages >= TRUNCATED_PAGES_MIN
+        && connect::free_bytes(conn)
+            .is_some_and(|free| log.pages.unsigned_abs() * PAGE_BYTES > free / 2)
 }
 
 /// The size of the write-ahead log, in pages.

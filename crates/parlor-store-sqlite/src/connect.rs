@@ -103,6 +103,12 @@ pub(crate) fn open_another(path: &Path) -> Result<Connection> {
     Ok(conn)
 }
 
+/// The free space on the database's disk; `None` if it is in memory.
+pub(crate) fn free_bytes(conn: &Connection) -> Option<u64> {
+    let path = conn.path().filter(|path| !path.is_empty())?;
+    parlor_os::files::free_bytes(path.as_ref()).ok()
+}
+
 fn make_directory(path: &Path) -> Result<()> {
     let Some(parent) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) else {
         return Ok(());

@@ -312,6 +312,7 @@ impl Director for WorldDirector {
                 .transpose()?,
             topic: request.topic,
             message: request.message,
+            is_of_visitor: request.is_of_visitor,
             // A dialect that keeps own life scripted overrides the request.
             is_scripted: request.is_scripted
                 || runtime

@@ -204,7 +204,7 @@ async fn load_scene(
     let mut record = only_record.ok_or(PreviewError::UnknownConversation(event.conversation))?;
     record
         .recalled
-        .retain(|line| world.may_remember(&character, line));
+        .retain(|line| world.may_recall(&character, line, Some(event.conversation)));
 
     let is_first = message.is_none();
     let conversation = Conversation {

@@ -37,7 +37,7 @@ pub struct Llm {
     /// When the model fails: "fallback" (the dialect's fallback speaks) or "wait" (the line waits
     /// until the model answers again).
     pub on_failure: OnFailure,
-    /// The maximum number of calls per day. Default: no limit.
+    /// The maximum number of calls per day. Default: only the server's limit.
     #[schemars(with = "u64")]
     pub calls_per_day_max: Option<u64>,
     /// The maximum number of calls per day for the world's own life, which is scripted from then on. Answers to people

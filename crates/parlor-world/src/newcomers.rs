@@ -5,6 +5,7 @@ use super::taken_names::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 use super::{Character, DialectKind, Origin, World};
 use crate::file::DEFAULT_DIALECT;
 use parlor_cards::Card;
+use parlor_model::ConversationId;
 use parlor_model::conversations::conversation::Message;
 use parlor_model::text::name::Slug;
 use std::sync::Arc;
@@ -80,6 +81,16 @@ impl World {
         !character.is_owner_scoped()
             && was_there_for(character, line)
             && others.all(|other| was_there_for(other, line))
+    }
+
+    /// True if a line may come to a character's mind in the conversation `asking`, or in a talk with people for `None`.
+    pub fn may_recall(
+        &self,
+        character: &Character,
+        line: &Message,
+        asking: Option<ConversationId>,
+    ) -> bool {
+        self.may_remember(character, line) && line.conversation_id.is_recalled_in(asking)
     }
 
     /// Returns this world with its file's cast plus `newcomers`, and the rejected newcomers with the reason for

@@ -134,7 +134,7 @@ pub(crate) enum Command {
     Archive(commands::archive::ArchiveArgs),
     /// Start many conversations on your own server, and measure how it copes
     #[command(
-        after_help = "To find the highest rate, start the server with --pace 0 --quiet, and leave out --rate.\n\nExamples:\n  parlor load --conversations 5000\n  parlor load --conversations 1000 --rate 50\n  parlor load --url http://staging:8000 --yes-i-own-this --readers 500 --json"
+        after_help = "To find the highest rate, start the server with --pace 0 --quiet, and leave out --rate.\n\nExamples:\n  parlor load --conversations 5000\n  parlor load --conversations 1000 --rate 50\n  parlor load --url http://staging:8000 --yes-i-own-this --key pk-.. --readers 500 --json"
     )]
     Load(commands::load::LoadArgs),
     /// Bring the store's schema up to date and declare the worlds' inboxes, then exit

@@ -37,11 +37,13 @@ impl<'a> Browser<'a> {
     }
 
     pub(crate) async fn ask(&self, method: Method, path: &str, body: Value) -> Answer {
-        let request = self
-            .api
-            .request(method, path)
-            .header("cookie", &self.cookie);
-        Api::send(request.header("x-parlor-csrf", &self.csrf).json(&body)).await
+        Api::send(self.signed(self.api.request(method, path)).json(&body)).await
+    }
+
+    pub(crate) fn signed(&self, request: reqwest::RequestBuilder) -> reqwest::RequestBuilder {
+        request
+            .header("cookie", &self.cookie)
+            .header("x-parlor-csrf", &self.csrf)
     }
 
     pub(crate) async fn post(&self, path: &str, body: Value) -> Answer {

@@ -7,6 +7,7 @@ pub(crate) mod guests;
 mod impostors;
 mod leaked_key;
 mod limits;
+mod networks;
 mod own_users;
 mod requests_at_once;
 mod signing_in;

@@ -148,6 +148,10 @@ async fn the_prompt_grows_to_hold_a_long_card_and_the_latest_lines() {
 async fn limits_set_on_the_page_apply_at_once_and_persist_unless_a_setting_overrides_them() {
     let mut chat = with_large_model("llm_temperature = 0.3", |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
+    // A local model's calls are counted only while there is a limit.
+    set_limits(&chat.api, json!({"callsPerDayMax": 100}))
+        .await
+        .expect(200);
     assert_eq!(answers_of_model(&chat.talk(&ann).await, 2).await, 2);
 
     let wrong = set_limits(&chat.api, json!({"contextTokensMax": 5})).await;
@@ -161,7 +165,7 @@ async fn limits_set_on_the_page_apply_at_once_and_persist_unless_a_setting_overr
     assert_eq!(state["values"]["temperature"], 0.3);
     assert!(text(&state["fixed"]["llm_temperature"]).contains("parlor.toml"));
 
-    // The two calls from before the cap count too.
+    // The two calls from before the lower cap count too.
     assert_eq!(answers_of_model(&chat.talk(&ann).await, 5).await, 3);
     let request = chat
         .provider

@@ -2,17 +2,16 @@
 //! expression. Duplicate keys are searched for only once.
 
 use super::named_entries;
+use super::pattern::{compile, is_regex_literal};
 use crate::MacroValues;
 use crate::limits::{
     LORE_KEY_BYTES_MAX, LORE_KEYS_BYTES_MAX, LORE_KEYS_MAX, LORE_NAMED_KEYS_MAX,
-    LORE_PATTERN_BYTES_MAX, LORE_PATTERNS_MAX,
+    LORE_PATTERNS_LENGTH_MAX, LORE_PATTERNS_MAX,
 };
 use aho_corasick::{AhoCorasick, AhoCorasickKind};
 use indexmap::{IndexMap, IndexSet};
 use regex_automata::Input;
 use regex_automata::meta::{Cache, Regex};
-use regex_automata::nfa::thompson::WhichCaptures;
-use regex_automata::util::syntax;
 
 /// A key's index among the distinct keys.
 pub(super) type KeyId = usize;
@@ -74,6 +73,10 @@ impl NamedKey {
 }
 
 impl LoreKeys {
+    pub(super) fn has_patterns(&self) -> bool {
+        !self.patterns.is_empty()
+    }
+
     /// An estimate of the memory that the compiled keys take, in bytes.
     pub(super) fn memory_bytes(&self) -> usize {
         let plain =
@@ -239,6 +242,8 @@ pub(super) struct KeysBuilder {
     /// How many regular expressions were compiled, including those that failed.
     pattern_count: usize,
     compiled: Vec<(Regex, KeyId)>,
+    /// The length of those together.
+    patterns_length: usize,
     named_count: usize,
     dropped_keys: usize,
     /// The names of the entries whose keys were dropped.
@@ -295,7 +300,14 @@ impl KeysBuilder {
         } = form
         {
             match compile(&key, exact) {
-                Ok(pattern) => self.compiled.push((pattern, self.keys.len())),
+                Ok(pattern) if self.patterns_length + pattern.length > LORE_PATTERNS_LENGTH_MAX => {
+                    self.dropped_keys += 1;
+                    return None;
+                }
+                Ok(pattern) => {
+                    self.patterns_length += pattern.length;
+                    self.compiled.push((pattern.regex, self.keys.len()));
+                }
                 Err(reason) => {
                     let name = excerpt(name);
                     let pattern = excerpt(&key);
@@ -391,83 +403,4 @@ impl KeysBuilder {
 /// As much of a text as a warning quotes.
 fn excerpt(text: &str) -> String {
     text.chars().take(60).collect()
-}
-
-/// Pattern and flags of `/storm|gale/i`.
-fn delimited(text: &str) -> Option<(&str, &str)> {
-    let (pattern, flags) = text.trim().strip_prefix('/')?.rsplit_once('/')?;
-    let are_flags = flags.chars().all(|flag| "dgimsuvy".contains(flag));
-    (!pattern.is_empty() && are_flags).then_some((pattern, flags))
-}
-
-/// True for a pattern between slashes with no other unescaped slash, which rules out paths.
-fn is_regex_literal(text: &str) -> bool {
-    let mut is_escaped = false;
-    delimited(text).is_some_and(|(pattern, _)| {
-        pattern.chars().all(|c| {
-            let ends = c == '/' && !is_escaped;
-            is_escaped = c == '\\' && !is_escaped;
-            !ends
-        })
-    })
-}
-
-/// Compiles a regular expression, bare (`storm|gale`) or delimited as in other languages (`/storm|gale/i`). A bare
-/// one is case-insensitive unless `is_case_sensitive` is set.
-fn compile(text: &str, is_case_sensitive: bool) -> Result<Regex, String> {
-    let (pattern, flags) =
-        delimited(text).unwrap_or((text, if is_case_sensitive { "" } else { "i" }));
-    let syntax = syntax::Config::new()
-        .case_insensitive(flags.contains('i'))
-        .multi_line(flags.contains('m'))
-        .dot_matches_new_line(flags.contains('s'))
-        .nest_limit(50);
-    // Only whether it matches is asked. Tracking its groups would take memory for each of them in each state.
-    let limits = Regex::config()
-        .which_captures(WhichCaptures::Implicit)
-        .onepass(false)
-        .backtrack(false)
-        .nfa_size_limit(Some(LORE_PATTERN_BYTES_MAX))
-        .hybrid_cache_capacity(LORE_PATTERN_BYTES_MAX);
-
-    let mut builder = Regex::builder();
-    builder.syntax(syntax).configure(limits);
-    let mut built = builder.build(pattern);
-    if (built.as_ref()).is_err_and(|error| error.size_limit().is_some()) {
-        built = builder.build(&with_ascii_words(pattern));
-    }
-    built.map_err(|error| match error.syntax_error() {
-        None => "it is too large: lower its counts of repetitions, or split it into several keys"
-            .to_owned(),
-        Some(_) if pattern.contains("{{") => "macros are not expanded in patterns".to_owned(),
-        Some(mistake) => {
-            let text = mistake.to_string();
-            let last = text.lines().last().unwrap_or_default();
-            last.trim_start_matches("error: ").to_owned()
-        }
-    })
-}
-
-/// Gives `\w` and `\W` the meaning that they have in JavaScript. With the letters of all scripts, each takes a third of
-/// the size that a pattern may have.
-fn with_ascii_words(pattern: &str) -> String {
-    let parts = pattern.split(r"\\").map(|part| {
-        part.replace(r"\w", "[[:word:]]")
-            .replace(r"\W", "[[:^word:]]")
-    });
-    Vec::from_iter(parts).join(r"\\")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::compile;
-
-    #[test]
-    fn a_pattern_can_repeat_word_characters() {
-        let pattern = compile(r"/\b[\w-]{3,12} the dragon\W\\w/i", false).unwrap();
-        assert!(pattern.is_match(r"Here is Smaug THE dragon!\w"));
-        assert!(!pattern.is_match(r"Al the dragon!\w"));
-
-        assert!(compile(r"^\w+$", false).unwrap().is_match("дракон"));
-    }
 }

@@ -17,6 +17,7 @@ pub(crate) mod file;
 pub(crate) mod forms;
 mod keys;
 mod matches;
+mod pattern;
 mod search;
 mod unused;
 
@@ -97,6 +98,11 @@ pub struct Book {
 }
 
 impl Book {
+    /// True if some keys are regular expressions, whose search can take a while.
+    pub fn has_patterns(&self) -> bool {
+        self.keys.has_patterns()
+    }
+
     /// Reads a book up to the limits, and warns about anything that is not used.
     pub(super) fn read(book: &Members, warnings: &mut Vec<String>) -> Self {
         let mut objects = forms::entries(book);

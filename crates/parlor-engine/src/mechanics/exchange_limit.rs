@@ -39,6 +39,20 @@ pub fn conversations_end(world: &World) -> bool {
     world.mechanics.contains_key(ExchangeLimit::NAME) || ExchangeLimit::implied_by(world).is_some()
 }
 
+/// About how many lines one conversation of a world causes. Gossip about doubles them.
+pub fn expected_lines(world: &World) -> u32 {
+    let own_limit = world
+        .mechanics
+        .get(ExchangeLimit::NAME)
+        .and_then(|table| ExchangeLimit::deserialize(table.clone()).ok());
+    let lines = own_limit.map_or_else(default_max, |limit| limit.max);
+    if world.mechanics.contains_key(super::gossip::Gossip::NAME) {
+        2 * lines
+    } else {
+        lines
+    }
+}
+
 impl MechanicSettings for ExchangeLimit {
     const NAME: &'static str = "exchange_limit";
 }

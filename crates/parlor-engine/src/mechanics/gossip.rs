@@ -107,9 +107,12 @@ impl Mechanic for Gossip {
 /// The line with which the scene's character opens a side thread, to pass `heard` on to `to`.
 fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Dice) -> PlannedLine {
     let parent = &scene.conversation;
+    let hearer = world.character_named(to);
+    let is_outside_bot = hearer.is_some_and(|hearer| hearer.has_dedicated_inbox());
     let conversation = Conversation {
         id: ConversationId::derive(scene.envelope.id.0, "gossip")
-            .scripted_if(parent.id.is_scripted()),
+            .scripted_if(parent.id.is_scripted())
+            .of_visitor_if(parent.id.is_of_visitor() || is_outside_bot),
         world: parent.world.clone(),
         kind: ConversationKind::Side,
         parent_id: Some(parent.id),

@@ -1,15 +1,19 @@
 //! The limits that apply to an account on every route: only a few requests may be in progress at once, no more data is
-//! accepted than there is space for, and players can't edit in a world where they may only play.
+//! accepted than there is space for, and players can't edit in a world where they may only play. Callers without an
+//! account are limited in [`networks`].
 
 mod finishing;
+mod networks;
 mod players;
 mod slots;
 
+pub use networks::NetworkLimits;
+pub(crate) use networks::{NetworkAllowance, NetworkGate, limit_networks};
 pub(crate) use players::restrict_players;
 pub(crate) use slots::release_slot;
 
 use self::finishing::FinishOnDrop;
-use self::slots::{IN_PROGRESS_MAX, RequestSlots, VISITORS, WAITING_MAX};
+use self::slots::{RequestSlots, SlotLimits};
 use crate::auth::{OperatorRequest, Person, bearer};
 use crate::operator::{self, Ops};
 use crate::problem::Problem;
@@ -82,7 +86,7 @@ impl AccountGate {
             talks,
             ops,
             allowed_hosts: allowed_hosts.into(),
-            slots: Arc::default(),
+            slots: RequestSlots::new(SlotLimits::OF_ACCOUNT),
         }
     }
 
@@ -92,7 +96,7 @@ impl AccountGate {
         // A credential that is wrong is refused by the route, if that needs one.
         let Ok(Some(person)) = Person::of_request(&self.auth, &parts.method, &parts.headers).await
         else {
-            return self.caller_without_account(parts).await;
+            return player_of_backend(parts).await;
         };
 
         let account = person.account.0;
@@ -111,18 +115,6 @@ impl AccountGate {
             may_edit: person.may_edit(),
         });
         (!is_operator).then_some(account)
-    }
-
-    async fn caller_without_account(&self, parts: &mut Parts) -> Option<Uuid> {
-        if let Some(player) = player_of_backend(parts).await {
-            return Some(player);
-        }
-        // Visitors share one set of slots, for reads only: anybody could keep a slot for ever by sending a body slowly.
-        let is_limited = parts.method.is_safe()
-            && operator::check(parts, self.ops, &self.allowed_hosts, false)
-                .await
-                .is_err();
-        is_limited.then_some(VISITORS)
     }
 }
 
@@ -173,25 +165,39 @@ pub(crate) async fn limit_requests(
     let Some(caller) = admission.identify_caller(&mut parts).await else {
         return Ok(next.run(Request::from_parts(parts, body)).await);
     };
-    let slot = admission
-        .slots
-        .acquire(caller)
-        .await
-        .ok_or_else(too_many_requests)?;
-
-    // A request that changes something gives up its slot if it is cancelled.
-    if !parts.method.is_safe() {
-        return Ok(slot.run(next.run(Request::from_parts(parts, body))).await);
-    }
-    // The store goes on reading when a client hangs up, so a read keeps its slot until it is done.
-    parts.extensions.insert(LimitedRead);
-    let reading = slot.run(next.run(Request::from_parts(parts, body)));
-    Ok(FinishOnDrop::new(reading).await)
+    run_in_slot(
+        &admission.slots,
+        caller,
+        Request::from_parts(parts, body),
+        next,
+    )
+    .await
 }
 
-fn too_many_requests() -> Problem {
+async fn run_in_slot(
+    slots: &Arc<RequestSlots>,
+    caller: Uuid,
+    mut request: Request,
+    next: Next,
+) -> Result<Response, Problem> {
+    let slot = slots
+        .acquire(caller)
+        .await
+        .ok_or_else(|| too_many_requests(slots.limits))?;
+
+    // A request that changes something gives up its slot if it is cancelled.
+    if !request.method().is_safe() {
+        return Ok(slot.run(next.run(request)).await);
+    }
+    // The store goes on reading when a client hangs up, so a read keeps its slot until it is done.
+    request.extensions_mut().insert(LimitedRead);
+    Ok(FinishOnDrop::new(slot.run(next.run(request))).await)
+}
+
+fn too_many_requests(limits: SlotLimits) -> Problem {
     let detail = format!(
-        "you have {IN_PROGRESS_MAX} requests in progress and {WAITING_MAX} waiting: send fewer at once"
+        "you have {} requests in progress and {} waiting: send fewer at once",
+        limits.in_progress_max, limits.waiting_max
     );
     Problem::new(StatusCode::TOO_MANY_REQUESTS, "too_fast", detail)
         .with_header(header::RETRY_AFTER, HeaderValue::from_static("1"))

@@ -7,12 +7,25 @@ use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use uuid::Uuid;
 
-pub(super) const IN_PROGRESS_MAX: usize = 4;
-/// More than a page asks for at once, even over HTTP/2.
-pub(super) const WAITING_MAX: usize = 256;
-/// The caller that stands for everybody who has no account.
-pub(super) const VISITORS: Uuid = Uuid::nil();
-const VISITORS_WAITING_MAX: usize = 16 * WAITING_MAX;
+/// How many requests of one caller may be in progress, and how many may wait.
+#[derive(Clone, Copy)]
+pub(super) struct SlotLimits {
+    pub(super) in_progress_max: usize,
+    pub(super) waiting_max: usize,
+}
+
+impl SlotLimits {
+    /// More may wait than a page asks for at once, even over HTTP/2.
+    pub(super) const OF_ACCOUNT: Self = Self {
+        in_progress_max: 4,
+        waiting_max: 256,
+    };
+    /// Enough for a class that opens the page at the same moment.
+    pub(super) const OF_NETWORK: Self = Self {
+        in_progress_max: 8,
+        waiting_max: 4_096,
+    };
+}
 
 tokio::task_local! {
     /// The slot of the request that this task is handling.
@@ -25,8 +38,10 @@ pub(crate) fn release_slot() {
     let _ = CURRENT_SLOT.try_with(Cell::take);
 }
 
-#[derive(Default)]
-pub(super) struct RequestSlots(Mutex<HashMap<Uuid, CallerQueue>>);
+pub(super) struct RequestSlots {
+    pub(super) limits: SlotLimits,
+    by_caller: Mutex<HashMap<Uuid, CallerQueue>>,
+}
 
 struct CallerQueue {
     slots: Arc<Semaphore>,
@@ -42,6 +57,13 @@ pub(super) struct RequestSlot {
 }
 
 impl RequestSlots {
+    pub(super) fn new(limits: SlotLimits) -> Arc<Self> {
+        Arc::new(Self {
+            limits,
+            by_caller: Mutex::default(),
+        })
+    }
+
     /// Waits until the caller has a free slot. Returns `None` if too many are waiting.
     pub(super) async fn acquire(self: &Arc<Self>, caller: Uuid) -> Option<RequestSlot> {
         let (mut slot, semaphore) = self.join_queue(caller)?;
@@ -52,17 +74,12 @@ impl RequestSlots {
     /// Counts a request in its caller's queue. Returns its slot, which has no permit yet, and the semaphore from which
     /// to get one. `None` if the queue is full.
     fn join_queue(self: &Arc<Self>, caller: Uuid) -> Option<(RequestSlot, Arc<Semaphore>)> {
-        let mut queues = self.0.lock();
+        let mut queues = self.by_caller.lock();
         let queue = queues.entry(caller).or_insert_with(|| CallerQueue {
-            slots: Arc::new(Semaphore::new(IN_PROGRESS_MAX)),
+            slots: Arc::new(Semaphore::new(self.limits.in_progress_max)),
             requests: 0,
         });
-        let waiting_max = if caller == VISITORS {
-            VISITORS_WAITING_MAX
-        } else {
-            WAITING_MAX
-        };
-        if queue.requests == IN_PROGRESS_MAX + waiting_max {
+        if queue.requests == self.limits.in_progress_max + self.limits.waiting_max {
             return None;
         }
 
@@ -85,7 +102,7 @@ impl RequestSlot {
 
 impl Drop for RequestSlot {
     fn drop(&mut self) {
-        let mut queues = self.queues.0.lock();
+        let mut queues = self.queues.by_caller.lock();
         if let Some(queue) = queues.get_mut(&self.caller) {
             queue.requests -= 1;
             if queue.requests == 0 {
@@ -108,7 +125,7 @@ mod tests {
     /// Sends a request for each caller at once. Each does `first`, and then takes a second. Returns the second in which
     /// each began, or `None` if it was refused.
     async fn start_times(callers: &[Uuid], first: fn()) -> Vec<Option<u64>> {
-        let slots = Arc::new(RequestSlots::default());
+        let slots = RequestSlots::new(SlotLimits::OF_ACCOUNT);
         let sent = Instant::now();
         let began = join_all(callers.iter().map(async |&caller| {
             let handling = async {
@@ -121,7 +138,7 @@ mod tests {
         }))
         .await;
 
-        assert!(slots.0.lock().is_empty());
+        assert!(slots.by_caller.lock().is_empty());
         began
     }
 
@@ -134,10 +151,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn requests_beyond_the_queue_are_refused() {
         let began = start_times(&[ANN; 300], || ()).await;
-        assert_eq!(
-            began.iter().flatten().count(),
-            IN_PROGRESS_MAX + WAITING_MAX
-        );
+        assert_eq!(began.iter().flatten().count(), 4 + 256);
     }
 
     #[tokio::test(start_paused = true)]
@@ -148,9 +162,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn requests_that_are_given_up_leave_nothing_behind() {
-        let slots = Arc::new(RequestSlots::default());
+        let slots = RequestSlots::new(SlotLimits::OF_ACCOUNT);
         let hanging = join_all((0..10).map(|_| slots.acquire(ANN)));
         assert!(timeout(Duration::from_secs(1), hanging).await.is_err());
-        assert!(slots.0.lock().is_empty());
+        assert!(slots.by_caller.lock().is_empty());
     }
 }

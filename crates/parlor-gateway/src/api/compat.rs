@@ -2,6 +2,7 @@
 //! as one flat list.
 
 use crate::access::Viewer;
+use crate::admission::NetworkAllowance;
 use crate::api::travel::json::RunBegun;
 use crate::described::IntoParams;
 use crate::extract::Query;
@@ -14,6 +15,7 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use parlor_engine::mechanics::exchange_limit::expected_lines;
 use parlor_macros::operation;
 use parlor_model::id::Ids;
 use parlor_services::director::{Director, StartRequest};
@@ -60,6 +62,8 @@ pub(crate) async fn sync(
 pub(crate) struct Aliases {
     /// Used to identify the caller; `None` if this listener has no sign-in.
     app: Option<AppState>,
+    /// Without an `app` to ask: true if a language model writes the lines.
+    uses_model: bool,
     by_path: Arc<HashMap<String, Arc<World>>>,
     /// The slug of the first speaker; drawn by the world's dice if `None`.
     from: Option<String>,
@@ -89,6 +93,7 @@ impl Aliases {
         }
         Self {
             app: None,
+            uses_model: false,
             by_path: Arc::new(by_path),
             from: from.map(str::to_owned),
             director,
@@ -102,15 +107,36 @@ impl Aliases {
         Self { app, ..self }
     }
 
+    pub(crate) fn with_model(self, uses_model: bool) -> Self {
+        Self { uses_model, ..self }
+    }
+
     pub(crate) fn paths(&self) -> impl Iterator<Item = &String> {
         self.by_path.keys()
     }
 
     /// Starts a conversation, or a run if the world's characters travel.
-    async fn start(&self, world: &World, viewer: &Viewer) -> Result<Response, Problem> {
+    async fn start(
+        &self,
+        world: &World,
+        viewer: &Viewer,
+        allowance: &NetworkAllowance,
+    ) -> Result<Response, Problem> {
         if !viewer.may_enter(world) {
             return Err(viewer.entry_refusal(world));
         }
+        match &self.app {
+            Some(app) => app.admit_conversation(world, allowance).await?,
+            None => {
+                let answers = if self.uses_model {
+                    expected_lines(world)
+                } else {
+                    0
+                };
+                allowance.admit_conversation(answers.into()).await?;
+            }
+        }
+
         if world.has_travel() {
             let run = self.director.begin_run(&world.name, (self.ids)()).await?;
             return Ok((StatusCode::ACCEPTED, Json(RunBegun::of(world, run))).into_response());
@@ -137,7 +163,10 @@ pub(crate) async fn alias_or_nothing(State(aliases): State<Aliases>, request: Re
             Some(app) => app.viewer(&mut parts).await,
             None => Viewer::from(None),
         };
-        aliases.start(world, &viewer).await.into_response()
+        aliases
+            .start(world, &viewer, &NetworkAllowance::of_request(&parts))
+            .await
+            .into_response()
     } else {
         let allow = [(header::ALLOW, "GET")];
         (StatusCode::METHOD_NOT_ALLOWED, allow).into_response()

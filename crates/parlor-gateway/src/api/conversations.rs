@@ -1,6 +1,7 @@
 //! Conversations: start, read, close.
 
 use crate::access::Viewer;
+use crate::admission::NetworkAllowance;
 use crate::described::ToSchema;
 use crate::extract::{Id, JsonBody, Path};
 use crate::json::{Conversation, Started};
@@ -13,6 +14,7 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_macros::operation;
+use parlor_model::talks::plot::FactPoster;
 use parlor_model::{self as model, ConversationId, Slug};
 use parlor_services::director::StartRequest;
 use parlor_world::World;
@@ -44,7 +46,8 @@ pub(crate) struct StartConversation {
 ///
 /// Answers as soon as the start is on disk; the characters talk on their own. With an
 /// `Idempotency-Key` the same request gives the same answer and starts nothing new, for a day at
-/// least, also after a restart of the server. An empty body is `{}`.
+/// least, also after a restart of the server. An empty body is `{}`. If a topic or a message comes from somebody who is no
+/// operator and has no key, the conversation is not recalled in people's talks.
 #[operation(post, path = "/api/worlds/{world}/conversations", tag = "conversations",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
@@ -57,12 +60,14 @@ pub(crate) struct StartConversation {
         (status = 202, body = Started, description = "Started.",
             headers(("location" = String, description = "Path of the conversation."))),
         (status = 400, description = "`invalid_idempotency_key`"),
+        (status = 429, description = "`network_limit`: a caller without an account or a key has used up its day"),
         (status = 422,
             description = "`unknown_character` (with the cast), `not_public`, `same_character`, `message_too_long`, `topic_too_long` (with the limit), `invalid_text`, `idempotency_key_reused`, `refused`"),
         WorldErrors,
     ))]
 pub(crate) async fn start(
     viewer: Viewer,
+    allowance: NetworkAllowance,
     State(app): State<AppState>,
     Path(world): Path<String>,
     headers: HeaderMap,
@@ -71,6 +76,7 @@ pub(crate) async fn start(
     let world = app.enter(&viewer, &world)?;
     // Validate before storing the key, so that a caller can fix a request and reuse its key.
     check_start_request(&viewer, app.limits, &world, &body)?;
+    app.admit_conversation(&world, &allowance).await?;
 
     let key = match idempotency_key(&headers)? {
         Some(key) => {
@@ -80,7 +86,9 @@ pub(crate) async fn start(
         None => (app.ids)(),
     };
 
+    let is_visitor = viewer.as_poster() == FactPoster::Visitor && !allowance.has_key();
     let request = StartRequest {
+        is_of_visitor: is_visitor && (body.topic.is_some() || body.message.is_some()),
         from: body.from,
         to: body.to,
         topic: body.topic,

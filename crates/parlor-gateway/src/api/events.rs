@@ -2,6 +2,7 @@
 
 use super::parse_cursor;
 use crate::access::Viewer;
+use crate::admission::NetworkAllowance;
 use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::live::EventFilter;
@@ -75,6 +76,7 @@ pub(crate) struct EventsQuery {
     ))]
 pub(crate) async fn events(
     viewer: Viewer,
+    allowance: NetworkAllowance,
     State(app): State<AppState>,
     Query(query): Query<EventsQuery>,
     headers: HeaderMap,
@@ -92,6 +94,13 @@ pub(crate) async fn events(
         .as_deref()
         .map(|name| app.enter(&viewer, name))
         .transpose()?;
+    let worlds = app.worlds.all();
+    if let Some(first) = worlds.first()
+        && viewer.person().is_none()
+        && !worlds.iter().any(|world| viewer.may_enter(world))
+    {
+        return Err(viewer.entry_refusal(first));
+    }
     let conversation = query.conversation.map(ConversationId);
     if let Some(id) = conversation {
         // This fails if the viewer may not see the conversation.
@@ -105,10 +114,12 @@ pub(crate) async fn events(
     };
     let sign_in_watch = viewer.person().map(|person| app.auth.watch(person));
     let watching = keep_watching(app.worlds.clone(), filter.world.clone());
+    let permit = allowance.open_stream()?;
     let reader = app.live.join(filter, after).await?;
 
     let shutdown = app.shutdown.clone();
     let stream_end = async move {
+        let _permit = permit;
         let signed_out = OptionFuture::from(sign_in_watch.as_ref().map(SignInWatch::ended));
         tokio::select! {
             () = shutdown.cancelled() => {}

@@ -2,6 +2,7 @@
 //! replay.
 
 use crate::access::Viewer;
+use crate::admission::NetworkAllowance;
 use crate::described::ToSchema;
 use crate::extract::Path;
 use crate::problem::Problem;
@@ -53,6 +54,7 @@ pub(crate) struct Sight {
     ))]
 pub(crate) async fn look(
     viewer: Viewer,
+    allowance: NetworkAllowance,
     State(app): State<AppState>,
     Path(name): Path<String>,
 ) -> Result<Json<Sight>, Problem> {
@@ -65,18 +67,28 @@ pub(crate) async fn look(
     let is_paused = app.store.is_paused(&world.name).await?;
     let may_begin = !is_paused && world.trigger.when_watched != WhenWatched::Replay;
     if !world.has_travel() {
-        return start_or_replay(&app, &world, may_begin, is_paused)
+        return start_or_replay(&app, &world, &allowance, may_begin, is_paused)
             .await
             .map(Json);
     }
 
     // A run never ends, and the model can't be switched off for a single run, so none is begun if it would use a model.
     let costs_nothing = own_life_mode(&app, &world) != Some(OwnLifeMode::AsStarted);
-    if may_begin && costs_nothing && app.store.run(&world.name).await?.is_none() {
+    if may_begin
+        && costs_nothing
+        && app.store.run(&world.name).await?.is_none()
+        && has_room(&allowance).await
+    {
         let key = key_after(&app, &world, None).await?;
         app.director.begin_run(&world.name, key).await?;
     }
     Ok(Json(Sight::default()))
+}
+
+/// Counts a conversation for the visitor's network. It costs them no answers, because whether a model speaks while the
+/// world is watched is the operator's choice.
+async fn has_room(allowance: &NetworkAllowance) -> bool {
+    allowance.admit_conversation(0).await.is_ok()
 }
 
 fn own_life_mode(app: &AppState, world: &World) -> Option<OwnLifeMode> {
@@ -88,6 +100,7 @@ fn own_life_mode(app: &AppState, world: &World) -> Option<OwnLifeMode> {
 async fn start_or_replay(
     app: &AppState,
     world: &World,
+    allowance: &NetworkAllowance,
     may_begin: bool,
     is_paused: bool,
 ) -> Result<Sight, Problem> {
@@ -128,7 +141,7 @@ async fn start_or_replay(
         last.is_none_or(|last| now - last.created_at >= START_GAP_MIN && !last.is_active());
     // Bots start conversations by themselves, and without an exchange limit this one would never end.
     let would_end = conversations_end(world) && !world.has_bots();
-    if may_begin && is_due && would_end {
+    if may_begin && is_due && would_end && has_room(allowance).await {
         let request = StartRequest {
             key: key_after(app, world, last).await?,
             is_scripted: world.trigger.when_watched == WhenWatched::Scripted

@@ -110,11 +110,16 @@ impl Proxies {
             .ok()?;
         let peer = peer.ip().to_canonical();
 
-        let is_trusted_proxy = is_local(peer) || self.contains(peer);
-        if !is_trusted_proxy {
+        if !self.trusts(peer) {
             return Some(peer);
         }
         self.forwarded_for(&parts.headers).or(Some(peer))
+    }
+
+    /// True if this peer may be a proxy that speaks for others.
+    pub(crate) fn trusts(&self, peer: IpAddr) -> bool {
+        let peer = peer.to_canonical();
+        is_local(peer) || self.contains(peer)
     }
 
     /// Each proxy appends the address it saw to `X-Forwarded-For`. So the client is the last entry that is not

@@ -5,6 +5,7 @@ use super::{BATCH_MAX, LiveView, ReaderSlot, Retry};
 use crate::problem::Problem;
 use bytes::Bytes;
 use futures::Stream;
+use futures::future::OptionFuture;
 use parlor_ports::page::Cursor;
 use std::sync::Arc;
 use tokio::sync::broadcast;
@@ -19,6 +20,8 @@ pub(crate) struct EventReader {
     batches: broadcast::Receiver<Arc<FrameBatch>>,
     /// True if the broadcast batches should continue from the cursor; otherwise the store is read next.
     caught_up: bool,
+    /// False if the store is expected to have little or nothing after the cursor.
+    is_far_behind: bool,
     /// True once the stream's opening comment has been sent.
     has_greeted: bool,
     retry: Retry,
@@ -42,6 +45,7 @@ impl LiveView {
             cursor: after.filter(|after| *after <= latest).unwrap_or(latest),
             batches,
             caught_up: false,
+            is_far_behind: after.is_some_and(|after| after < latest),
             has_greeted: false,
             retry: Retry::default(),
             _slot: slot,
@@ -79,15 +83,19 @@ impl EventReader {
 
     /// Reads the next part of the log from the store.
     async fn catch_up(&mut self) -> Option<Bytes> {
-        match self.view.store.changes(self.cursor, BATCH_MAX).await {
+        let view = self.view.clone();
+        let turn = OptionFuture::from(self.is_far_behind.then(|| view.catching_up.lock())).await;
+        match view.store.changes(self.cursor, BATCH_MAX).await {
             Ok(changes) => {
                 self.retry.succeeded();
                 self.caught_up = changes.len() < BATCH_MAX as usize;
+                self.is_far_behind = !self.caught_up;
                 let batch = FrameBatch::render(self.cursor, changes, &self.view.worlds);
                 Some(self.consume_batch(&batch))
             }
             // The tail task has already logged the error.
             Err(_) => {
+                drop(turn);
                 self.retry.back_off().await;
                 Some(Bytes::from_static(b": waiting for the store\n\n"))
             }

@@ -29,15 +29,26 @@ struct ProgressState {
     /// When the latest bytes arrived, or when the server began to wait for more.
     since: Instant,
     waits_for_client: bool,
+    body_bytes: usize,
     answer_time_max: Duration,
     stall_max: Duration,
+}
+
+impl ProgressState {
+    fn allow_upload_time(&mut self) {
+        self.answer_time_max = self.answer_time_max.max(UPLOAD_WAIT_MAX);
+    }
 }
 
 impl RequestProgress {
     /// Lets the request wait as long as an upload may.
     pub(crate) fn treat_as_upload(&self) {
-        let mut state = self.0.lock();
-        state.answer_time_max = state.answer_time_max.max(UPLOAD_WAIT_MAX);
+        self.0.lock().allow_upload_time();
+    }
+
+    /// How much of the body has been read.
+    pub(crate) fn body_bytes(&self) -> usize {
+        self.0.lock().body_bytes
     }
 
     /// Returns when to check again, or the problem if the time is up.
@@ -78,6 +89,7 @@ pub(crate) async fn deadline(
     let progress = RequestProgress(Arc::new(Mutex::new(ProgressState {
         since,
         waits_for_client: false,
+        body_bytes: 0,
         answer_time_max,
         stall_max,
     })));
@@ -85,13 +97,7 @@ pub(crate) async fn deadline(
     if !request.body().is_end_stream() {
         request.extensions_mut().insert(progress.clone());
         let progress = progress.clone();
-        request = request.map(|body| {
-            Body::new(WatchedBody {
-                body,
-                bytes_read: 0,
-                progress,
-            })
-        });
+        request = request.map(|body| Body::new(WatchedBody { body, progress }));
     }
 
     let mut answering = pin!(next.run(request));
@@ -111,7 +117,6 @@ pub(crate) async fn deadline(
 /// A body that reports whether its reader is waiting for the client.
 struct WatchedBody {
     body: Body,
-    bytes_read: usize,
     progress: RequestProgress,
 }
 
@@ -124,14 +129,14 @@ impl HttpBody for WatchedBody {
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
         let polled = Pin::new(&mut self.body).poll_frame(context);
+        let mut state = self.progress.0.lock();
         if let Poll::Ready(Some(Ok(frame))) = &polled {
-            self.bytes_read += frame.data_ref().map_or(0, Bytes::len);
-            if self.bytes_read > UPLOAD_BYTES_MIN {
-                self.progress.treat_as_upload();
+            state.body_bytes += frame.data_ref().map_or(0, Bytes::len);
+            if state.body_bytes > UPLOAD_BYTES_MIN {
+                state.allow_upload_time();
             }
         }
 
-        let mut state = self.progress.0.lock();
         // Polling again while still waiting for the client is no progress.
         if polled.is_ready() || !state.waits_for_client {
             state.since = Instant::now();

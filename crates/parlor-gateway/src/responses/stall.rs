@@ -1,37 +1,28 @@
 //! Ends a connection whose reader has taken nothing for a while.
 
 use crate::middleware::deadline::STALL_MAX;
-use axum::serve::Listener;
+use crate::open_count::OpenPermit;
 use std::io::{self, IoSlice};
-use std::net::SocketAddr;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 use tokio::time::{Sleep, sleep};
 
-/// Accepts connections that end when they stall.
-pub(crate) struct StallListener(pub(crate) TcpListener);
-
-impl Listener for StallListener {
-    type Io = StallWatch<TcpStream>;
-    type Addr = SocketAddr;
-
-    async fn accept(&mut self) -> (Self::Io, SocketAddr) {
-        let (stream, address) = Listener::accept(&mut self.0).await;
+impl StallWatch<TcpStream> {
+    /// Watches a connection that was just accepted, and holds its permit until it is closed.
+    pub(crate) fn of_connection(stream: TcpStream, permit: OpenPermit) -> Self {
+        // A WebSocket frame must not wait for the peer to acknowledge the previous one.
+        if let Err(error) = stream.set_nodelay(true) {
+            tracing::debug!(%error, "TCP_NODELAY can't be set: a connection will be slower");
+        }
         #[cfg(target_os = "linux")]
         limit_unsent_bytes(&stream);
-        (
-            StallWatch {
-                stream,
-                stall_timer: None,
-            },
-            address,
-        )
-    }
-
-    fn local_addr(&self) -> io::Result<SocketAddr> {
-        self.0.local_addr()
+        Self {
+            stream,
+            stall_timer: None,
+            _permit: Some(permit),
+        }
     }
 }
 
@@ -47,9 +38,10 @@ fn limit_unsent_bytes(stream: &TcpStream) {
 
 /// A stream whose writes fail once it has accepted nothing for [`STALL_MAX`].
 pub(crate) struct StallWatch<S> {
-    pub(crate) stream: S,
+    stream: S,
     /// Runs while a write waits.
     stall_timer: Option<Pin<Box<Sleep>>>,
+    _permit: Option<OpenPermit>,
 }
 
 impl<S> StallWatch<S> {
@@ -131,6 +123,7 @@ mod tests {
         StallWatch {
             stream,
             stall_timer: None,
+            _permit: None,
         }
         .write_all(&[0; 10])
         .await

@@ -211,6 +211,15 @@ impl RequestQuota for House {
     async fn count_request(&self, _: Uuid, _: &str) -> Result<(), TalkError> {
         Ok(())
     }
+
+    async fn add_for_day(
+        &self,
+        _: Uuid,
+        _: &str,
+        _: u64,
+    ) -> Option<parlor_ports::cache::CounterValue> {
+        None
+    }
 }
 
 fn unsupported<T>() -> PortResult<T> {
@@ -390,6 +399,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         metrics: Arc::default(),
         limits: RequestLimits::default(),
         quota: house.clone(),
+        networks: network_limits(&house),
         serves_page: true,
         address: parlor_gateway::ServerAddress::default(),
         ops: Ops::Loopback,
@@ -409,6 +419,17 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         issuer: None,
     };
     (house, options)
+}
+
+/// The house counts nothing, so these are never reached.
+pub(crate) fn network_limits(house: &Arc<House>) -> parlor_gateway::NetworkLimits {
+    parlor_gateway::NetworkLimits {
+        proxies: Proxies::default(),
+        quota: house.clone(),
+        talk_parts: talk_parts(house),
+        answers_per_day: 1,
+        bytes_per_day: 1,
+    }
 }
 
 /// Signs people in, with a key of its own.

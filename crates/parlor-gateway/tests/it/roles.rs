@@ -11,6 +11,8 @@ fn listener(trigger: bool) -> (std::sync::Arc<crate::house::House>, axum::Router
     let trigger = trigger.then(|| RoleTrigger {
         world: world("friends", Default::default(), &["/start-convo-bro"]),
         from: Slug::new("joey").unwrap(),
+        uses_model: false,
+        networks: crate::house::network_limits(&house),
         director: house.clone(),
         ids: counting_ids(),
     });

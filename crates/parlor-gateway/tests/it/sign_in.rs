@@ -153,7 +153,9 @@ async fn guessing_is_throttled_whether_or_not_the_account_exists() {
 
 #[tokio::test]
 async fn a_flood_of_sign_ups_is_throttled_without_blocking_sign_ins() {
-    let (_, options) = house();
+    let (_, mut options) = house();
+    // The limits of networks would make each attempt wait before it reaches the throttle.
+    options.ops = parlor_gateway::Ops::Open;
     let router = Gateway::new(options).router();
     let near = [127, 0, 0, 1];
     let far = [203, 0, 113, 9];

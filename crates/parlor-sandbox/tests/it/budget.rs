@@ -6,8 +6,8 @@ use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
 use parlor_llm::UsageMeter;
 use parlor_llm::model::{
-    CallKind, CallRank, Completion, Model, ModelError, ModelFault, ModelRequest, ReasoningBudget,
-    ReplySink,
+    CallKind, CallRank, Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest,
+    ReasoningBudget, ReplySink,
 };
 use parlor_model::{Clock, ManualClock, TokenCount};
 use parlor_ports::store::{Store, StoreAdmin};
@@ -31,6 +31,7 @@ struct Provider {
     reasoning_budget: AtomicU64,
     fails_each: u64,
     hangs: bool,
+    is_local: bool,
 }
 
 impl Provider {
@@ -47,6 +48,13 @@ impl Model for Provider {
 
     fn attempts_max(&self) -> u32 {
         3
+    }
+
+    fn habits(&self) -> ModelHabits {
+        ModelHabits {
+            is_local: self.is_local,
+            ..ModelHabits::default()
+        }
     }
 
     async fn complete(
@@ -314,6 +322,42 @@ async fn background_conversations_leave_the_last_quarter_of_the_budget_to_people
         (usage.over_budget, usage.failed(), usage.unpriced_calls()),
         (2, 0, 40)
     );
+}
+
+#[tokio::test]
+async fn the_default_limit_applies_only_to_hosted_models_in_worlds_without_one() {
+    let dir = tempfile::tempdir().unwrap();
+    let clock = morning();
+    let store = open(&dir.path().join("parlor.db"), &clock).await;
+    let meter = meter(&store, &clock);
+    meter.limit_hosted_models();
+
+    for (is_local, own_limit, allowed) in [
+        (true, None, 2_010),
+        (false, None, 2_000),
+        (false, Some(100_000), 2_010),
+    ] {
+        let provider = Provider {
+            is_local,
+            ..Provider::default()
+        };
+        let model = meter.metered(Arc::new(provider), &world(own_limit, None));
+        let mut answered = 0;
+        for _ in 0..2_010 {
+            answered += u32::from(model.complete(&request(), None).await.is_ok());
+        }
+        assert_eq!(answered, allowed);
+        meter.close().await;
+    }
+
+    // The calls that the default has admitted count towards a limit that is set later.
+    meter.limit_server(DailyLimits {
+        calls_max: Some(2_001),
+        tokens_max: None,
+    });
+    let model = meter.metered(Arc::new(Provider::default()), &world(None, None));
+    assert!(model.complete(&request(), None).await.is_ok());
+    assert!(model.complete(&request(), None).await.is_err());
 }
 
 #[tokio::test]

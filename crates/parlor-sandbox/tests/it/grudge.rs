@@ -89,6 +89,7 @@ impl House {
         let world = self.runner.worlds().all()[0].clone();
         let opening = OpeningRequest {
             is_scripted: false,
+            is_of_visitor: false,
             from: world.find_character(from).cloned(),
             to: world.find_character(to).cloned(),
             topic: Some("nothing".to_owned()),

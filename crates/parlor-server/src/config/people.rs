@@ -30,6 +30,13 @@ impl Settings {
         }
     }
 
+    /// True if the operator has set any daily limit for the server or for each person.
+    pub fn has_daily_limit(&self) -> bool {
+        !self.daily_limits().is_unlimited()
+            || self.limits.tokens_per_person_day.is_some()
+            || self.limits.cost_per_person_day.is_some()
+    }
+
     /// Prices without limits, for calls that no person has asked for.
     pub fn price_rules(&self) -> anyhow::Result<SpendingRules> {
         Ok(SpendingRules {

@@ -9,6 +9,7 @@ use crate::flags::{LogFormat, OpsSetting};
 use anyhow::Context;
 use parlor_accounts::SignUp;
 use parlor_characters::DEFAULT_ACCOUNT_QUOTA;
+use parlor_gateway::CONNECTIONS_MAX;
 use parlor_model::TokenPrice;
 use parlor_model::conversations::pace::Pace;
 use parlor_model::process::cached::DEFAULT_CACHE_MIB;
@@ -208,6 +209,16 @@ pub struct Limits {
     /// The maximum number of connections from one person to one process, counting both chats and
     /// rooms.
     pub connections_per_person: usize,
+    /// The maximum number of connections to one process. One network may have a twentieth of them, and one trusted
+    /// proxy or address in a private network three quarters.
+    pub connections: usize,
+    /// The maximum number of requests per minute from one network, for callers on other machines without an account
+    /// or a key.
+    pub requests_per_network_minute: u64,
+    /// The maximum number of answers of a language model that those callers get in a day.
+    pub answers_per_network_day: u64,
+    /// What they may store in a day, in MiB. A conversation counts as 32 KiB besides the text that begins it.
+    pub storage_mib_per_network_day: u32,
     /// The maximum number of tokens that language models may read and write for one person per day.
     pub tokens_per_person_day: Option<u64>,
     /// The maximum cost of one person's tokens per day, according to `prices`.
@@ -378,6 +389,10 @@ impl Settings {
                 body_bytes: 1 << 20,
                 lines_per_minute: 120,
                 connections_per_person: 50,
+                connections: CONNECTIONS_MAX,
+                requests_per_network_minute: 6_000,
+                answers_per_network_day: 100,
+                storage_mib_per_network_day: 32,
                 tokens_per_person_day: None,
                 cost_per_person_day: None,
                 storage_mib_per_person: None,

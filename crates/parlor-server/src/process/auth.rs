@@ -66,7 +66,7 @@ impl Server {
 }
 
 /// The proxies that are trusted to report the client's address.
-fn proxies(settings: &Settings) -> anyhow::Result<Proxies> {
+pub(super) fn proxies(settings: &Settings) -> anyhow::Result<Proxies> {
     Proxies::new(&settings.trusted_proxies).map_err(|why| anyhow::anyhow!("trusted_proxies: {why}"))
 }
 

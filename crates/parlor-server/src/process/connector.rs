@@ -272,7 +272,7 @@ impl ModelConnector for LiveConnector {
     }
 
     fn daily_limits(&self) -> DailyLimits {
-        self.slot.current().config.settings.daily_limits()
+        self.slot.current().daily_limits
     }
 
     fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife> {

@@ -1,6 +1,7 @@
 //! Puts the HTTP side of a process together.
 
 use crate::flags::OpsSetting;
+use crate::process::auth::proxies;
 use crate::process::connector::LiveConnector;
 use crate::process::editor::LiveEditor;
 use crate::process::opening::WorldOpener;
@@ -8,7 +9,8 @@ use crate::process::sampler::TemplateSampler;
 use crate::process::server::Server;
 use parlor_characters::Characters;
 use parlor_gateway::{
-    Gateway, GatewayOptions, RequestLimits, Router, ServerAddress, characters_router, serve,
+    ConnectionLimits, Gateway, GatewayOptions, NetworkLimits, RequestLimits, Router, ServerAddress,
+    characters_router,
 };
 use parlor_runtime::ids::random_id;
 use parlor_services::bundled_worlds::BundledWorlds;
@@ -94,8 +96,32 @@ impl Server {
     }
 
     pub fn serve(&self, name: &'static str, listener: TcpListener, router: Router) {
-        let serving = serve(listener, router, self.shutdown());
+        let serving = self
+            .connection_limits()
+            .serve(listener, router, self.shutdown());
         self.lifecycle.vital(name, serving);
+    }
+
+    fn connection_limits(&self) -> ConnectionLimits {
+        let settings = &self.parts.settings;
+        ConnectionLimits {
+            connections_max: settings.limits.connections,
+            // A role that reads the setting for its requests has refused a wrong one.
+            proxies: proxies(settings).unwrap_or_default(),
+        }
+    }
+
+    /// The limits for callers on other machines who have no account or key.
+    pub(super) fn network_limits(&self) -> anyhow::Result<NetworkLimits> {
+        let parts = &self.parts;
+        let limits = &parts.settings.limits;
+        Ok(NetworkLimits {
+            proxies: proxies(&parts.settings)?,
+            quota: request_quota(parts.cache.clone(), limits.requests_per_network_minute),
+            talk_parts: parts.talks.clone(),
+            answers_per_day: limits.answers_per_network_day,
+            bytes_per_day: u64::from(limits.storage_mib_per_network_day) << 20,
+        })
     }
 
     /// The editor for worlds, unless a saved file would have no effect.
@@ -126,6 +152,7 @@ impl Server {
             }),
             store: parts.store.clone(),
             quota: request_quota(parts.cache.clone(), settings.limits.lines_per_minute),
+            networks: self.network_limits()?,
             bus: parts.bus.clone(),
             director: parts.director.clone(),
             // More concurrent calls would only queue at the provider.
@@ -178,10 +205,11 @@ impl Server {
 
         let address = SocketAddr::new(listen.ip(), port);
         let router = router.clone();
+        let limits = self.connection_limits();
         let shutdown = self.shutdown();
         self.lifecycle.helper(async move {
             let served = match TcpListener::bind(address).await {
-                Ok(listener) => serve(listener, router, shutdown).await,
+                Ok(listener) => limits.serve(listener, router, shutdown).await,
                 Err(error) => Err(error),
             };
             if let Err(error) = served {

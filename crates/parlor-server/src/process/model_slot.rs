@@ -6,6 +6,7 @@ use crate::process::own_life_switches::OwnLifeSwitches;
 use parking_lot::RwLock;
 use parlor_llm::{Models, ProviderKeys, UsageMeter};
 use parlor_model::Clock;
+use parlor_ports::usage::DailyLimits;
 use parlor_services::model_connector::OwnLifeMode;
 use std::sync::Arc;
 
@@ -13,6 +14,8 @@ use std::sync::Arc;
 pub struct ConfiguredModels {
     pub config: Config,
     pub keys: ProviderKeys,
+    /// See [`models::daily_limits`].
+    pub daily_limits: DailyLimits,
     /// `None` if models are switched off.
     pub models: Option<Arc<Models>>,
 }
@@ -43,8 +46,18 @@ impl ConfiguredModels {
                 clock,
             )?,
             keys: config.keys()?,
+            daily_limits: models::daily_limits(&config),
             config,
         })
+    }
+
+    fn limit(&self, meter: &UsageMeter) {
+        let settings = &self.config.settings;
+        if settings.has_daily_limit() {
+            meter.limit_server(settings.daily_limits());
+        } else {
+            meter.limit_hosted_models();
+        }
     }
 }
 
@@ -57,7 +70,7 @@ impl ModelSlot {
         let switches = Arc::new(OwnLifeSwitches::load(config));
         let current =
             ConfiguredModels::new(config.clone(), switches.clone(), &meter, clock.clone())?;
-        meter.limit_server(config.settings.daily_limits());
+        current.limit(&meter);
         Ok(Arc::new(Self {
             current: RwLock::new(Arc::new(current)),
             switches,
@@ -86,7 +99,7 @@ impl ModelSlot {
 
     /// Replaces the current models. Dialects that are already built keep their old ones.
     pub fn replace(&self, next: ConfiguredModels) {
-        self.meter.limit_server(next.config.settings.daily_limits());
+        next.limit(&self.meter);
         *self.current.write() = Arc::new(next);
     }
 }

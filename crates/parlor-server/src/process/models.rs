@@ -11,6 +11,7 @@ use parlor_llm::{
 };
 use parlor_model::{Clock, Dice, SystemClock};
 use parlor_ports::store::Store;
+use parlor_ports::usage::DailyLimits;
 use parlor_runtime::ids::random_id;
 use parlor_world::{ModelTask, ModelUser, World};
 use std::sync::Arc;
@@ -36,7 +37,6 @@ pub fn assemble(
     meter: &Arc<UsageMeter>,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
-    meter.limit_server(config.settings.daily_limits());
     Ok(wrapped_models(config, model_use, metered(meter.clone()), clock)?.map(Arc::new))
 }
 
@@ -207,6 +207,17 @@ pub fn spec(settings: &Settings, keys: &ProviderKeys) -> anyhow::Result<ModelSpe
         text => text,
     };
     text.parse().context("setting 'llm'")
+}
+
+/// What a server with these settings may spend in a day on its default model.
+pub fn daily_limits(config: &Config) -> DailyLimits {
+    let settings = &config.settings;
+    let default_model = config.keys().and_then(|keys| spec(settings, &keys));
+    let is_hosted = matches!(default_model, Ok(ModelSpec::Named(model)) if !model.is_local());
+    if is_hosted && !settings.has_daily_limit() {
+        return DailyLimits::OF_HOSTED_MODELS;
+    }
+    settings.daily_limits()
 }
 
 /// True when the operator wants no model at all, whatever worlds name.

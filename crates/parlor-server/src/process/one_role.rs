@@ -139,7 +139,7 @@ fn start_role(
             return Ok(Vec::new());
         }
         RoleName::Character => {
-            trigger = server.trigger_of(&names);
+            trigger = server.trigger_of(&names)?;
             vec![character_role(server, options)?]
         }
         RoleName::Auth => {

@@ -71,7 +71,13 @@ fn calls_per_hour_max(engine: &Engine, pace: Duration) -> u128 {
 
 /// The most that a world's own life can spend, by the world's limits and the server's.
 fn daily_limits(world: &World, slot: &ModelSlot) -> DailyLimits {
-    let server_limits = slot.current().config.settings.daily_limits();
+    let current = slot.current();
+    // A world's own limit replaces the default for hosted models.
+    let server_limits = if limits_of(world).is_unlimited() {
+        current.daily_limits
+    } else {
+        current.config.settings.daily_limits()
+    };
     let shared = limits_of(world).min(server_limits).for_own_life();
     shared.min(own_life_limits_of(world))
 }

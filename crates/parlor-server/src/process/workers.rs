@@ -1,5 +1,6 @@
 //! Starts the workers of a world: its characters, places, bots and jobs.
 
+use crate::process::models;
 use crate::process::registry::CHECK_EVERY;
 use crate::process::server::Server;
 use anyhow::{Context, bail};
@@ -86,15 +87,24 @@ impl Server {
     }
 
     /// A character that runs alone serves its world's trigger aliases, and speaks first itself.
-    pub(crate) fn trigger_of(&self, names: &[String]) -> Option<RoleTrigger> {
+    pub(crate) fn trigger_of(&self, names: &[String]) -> anyhow::Result<Option<RoleTrigger>> {
         let worlds = self.parts.worlds();
-        let world = worlds.first()?;
-        Some(RoleTrigger {
+        let speaker = worlds.first().zip(names.first());
+        let Some((world, from)) =
+            speaker.and_then(|(world, name)| Some((world, world.find_character(name)?)))
+        else {
+            return Ok(None);
+        };
+
+        let current = self.parts.models.current();
+        Ok(Some(RoleTrigger {
             world: world.clone(),
-            from: world.find_character(names.first()?)?.slug.clone(),
+            from: from.slug.clone(),
+            uses_model: models::serves_own_life(world, &current.config.settings, &current.keys),
+            networks: self.network_limits()?,
             director: self.parts.director.clone(),
             ids: Arc::new(random_id),
-        })
+        }))
     }
 
     /// Starts the role of a place.

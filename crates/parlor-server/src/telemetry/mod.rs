@@ -27,6 +27,8 @@ pub fn logs(filter: &str, format: LogFormat, file: Option<LogFile>) -> anyhow::R
         .with_context(|| format!("log filter '{filter}': write a level (info) or target=level"))?;
     let builder = tracing_subscriber::fmt()
         .with_env_filter(filter)
+        // It would report a failed write on standard error, and panic if that fails too.
+        .log_internal_errors(false)
         .with_writer(writer);
     match format {
         LogFormat::Text => builder.with_ansi(colours).init(),

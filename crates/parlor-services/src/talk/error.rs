@@ -202,6 +202,10 @@ pub enum StorageShortage {
     )]
     Account { quota_bytes: u64 },
     #[error(
+        "a guest has no room for this: sign up, which keeps your talks, or delete talks or saves"
+    )]
+    Guest,
+    #[error(
         "the server's disk is nearly full, so it has no room for this: ask whoever runs it to free some space"
     )]
     Disk,

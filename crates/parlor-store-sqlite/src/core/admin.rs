@@ -2,6 +2,7 @@
 
 use crate::backup;
 use crate::codec::first;
+use crate::connect::free_bytes;
 use crate::core::commit;
 use crate::core::conversations;
 use crate::core::happenings::{PAUSED, RESUMED};
@@ -24,12 +25,6 @@ use std::time::Duration;
 
 /// With less free space than this, the disk counts as full.
 const FREE_BYTES_MIN: u64 = 256 << 10;
-
-/// The free space on the database's disk; `None` if it is in memory.
-fn free_bytes(conn: &rusqlite::Connection) -> Option<u64> {
-    let path = conn.path().filter(|path| !path.is_empty())?;
-    parlor_os::files::free_bytes(path.as_ref()).ok()
-}
 
 #[async_trait]
 impl StoreAdmin for SqliteStore {
@@ -101,9 +96,13 @@ impl StoreAdmin for SqliteStore {
              FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
         self.read("measure the store", |conn| {
             let (bytes, reusable): (u64, u64) = conn.one_row(PAGES, [], decode)?;
+            // Pages that are only in the log will take space in the file too.
+            let file = conn.path().and_then(|path| std::fs::metadata(path).ok());
+            let only_logged = file.map_or(0, |file| (bytes + reusable).saturating_sub(file.len()));
             Ok(StoreSize {
                 bytes,
-                free_bytes: free_bytes(conn).map(|free| free.saturating_add(reusable)),
+                free_bytes: free_bytes(conn)
+                    .map(|free| free.saturating_add(reusable).saturating_sub(only_logged)),
             })
         })
         .await

@@ -6,12 +6,14 @@
 //! error.
 
 mod client_answer;
+mod size;
 
 use crate::talk::answer::{Answerer, AudibleLine, HeardTalk, PreparedAnswer};
 use crate::talk::parts::TalkParts;
 use async_trait::async_trait;
 use parlor_crisis::Crisis;
 use parlor_macros::outlined;
+use parlor_memory::turn::chat_model;
 use parlor_model::talks::talk::PERSON_SEAT;
 use parlor_model::text::likeness::{NamesInTalk, look_alike};
 use parlor_model::text::nameless::NAMELESS;
@@ -58,10 +60,22 @@ impl CompletionService {
         let in_cast = world.character(&request.character).ok_or_else(unknown)?;
         let character = &in_cast.with_name(&in_cast.name_in_talks());
 
+        let model = chat_model(&runtime, character);
+        if let Some(model) = model
+            && let Some(tokens_max) = model.context_ceiling(character).await
+            && size::cannot_fit(request, tokens_max)
+        {
+            return Err(CompletionError::TooLong);
+        }
+
         let cast = std::slice::from_ref(character);
         let client_choice = request.client.as_ref().and_then(|client| client.is_story);
         let is_story = world.is_story_with(cast, client_choice);
-        let talk = heard_talk(request, character, is_story);
+        let mut talk = heard_talk(request, character, is_story);
+        if model.is_none() {
+            talk.lines
+                .drain(..size::first_line_for_script(&request.lines));
+        }
         let dice = match request.seed {
             Some(seed) => Dice::new(seed, talk.id.0),
             None => Dice::new(runtime.engine.seed(), request.id),
@@ -90,7 +104,7 @@ impl CompletionService {
         self.answerer
             .add_facts_for_client(world, &talk, &mut prompt)
             .await;
-        prompt.add_card();
+        let prompt = self.parts.cards.with_card(prompt).await?;
         let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
         prepared.danger = danger;
         Ok(prepared)
@@ -109,8 +123,20 @@ impl CharacterCompletion for CompletionService {
             .slots
             .try_acquire()
             .map_err(|_| CompletionError::Busy)?;
-        let prepared = self.prepare(&request).await?;
-        client_answer::answer(&prepared, listener.pieces).await
+        let is_large = size::is_large(&request);
+        let answering = async {
+            let prepared = self.prepare(&request).await?;
+            // Most of the work on a large request is still to come, when its prompt is laid out.
+            if let Some(on_prepared) = listener.on_prepared.filter(|_| !is_large) {
+                on_prepared();
+            }
+            client_answer::answer(&prepared, listener.pieces).await
+        };
+        if is_large {
+            size::off_workers(Box::pin(answering)).await
+        } else {
+            answering.await
+        }
     }
 
     async fn persona_overflow(

@@ -43,8 +43,11 @@ impl Talks {
         caller: FactPoster,
     ) -> TalkResult<bool> {
         let posted = self.store.posted_fact(&world.name, id).await?;
-        if posted.is_some_and(|fact| fact.poster > caller) {
-            return Err(TalkError::NotTheirFact);
+        match posted {
+            Some(fact) if fact.poster > caller => return Err(TalkError::NotTheirFact),
+            // Withdrawing writes to the store even if there is nothing to withdraw.
+            None if caller == FactPoster::Visitor => return Ok(false),
+            _ => {}
         }
 
         let is_known = self.store.withdraw_fact(&world.name, id).await?;

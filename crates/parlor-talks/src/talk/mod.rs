@@ -3,6 +3,7 @@
 pub(crate) mod accept;
 pub(crate) mod answer;
 mod bulk;
+mod card_work;
 mod care_reader;
 pub(crate) mod catching_up;
 pub(crate) mod commands;

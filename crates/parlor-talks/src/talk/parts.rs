@@ -1,5 +1,6 @@
 //! What all talks of a process share.
 
+use super::card_work::CardWork;
 use crate::talk::bulk::BulkJobs;
 use crate::talk::care_reader::CareReader;
 use crate::talk::catching_up::CatchUpLimit;
@@ -19,6 +20,7 @@ pub struct TalkParts {
     pub memory: Arc<MemoryParts>,
     pub(crate) care: CareReader,
     pub(crate) bulk: BulkJobs,
+    pub(crate) cards: CardWork,
     pub(crate) catching_up: CatchUpLimit,
     pub storage: StorageQuota,
 }
@@ -36,6 +38,7 @@ impl TalkParts {
             memory: Arc::new(MemoryParts::new(process.clone())),
             care: CareReader::default(),
             bulk: BulkJobs::default(),
+            cards: CardWork::default(),
             catching_up: CatchUpLimit::default(),
             storage: StorageQuota::new(process.store().clone(), quota_bytes),
             process,

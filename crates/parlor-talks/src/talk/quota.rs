@@ -3,7 +3,7 @@
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_ports::cache::Cache;
+use parlor_ports::cache::{Cache, CounterValue};
 use parlor_services::quota::RequestQuota;
 use parlor_services::talk::error::TalkError;
 use std::collections::HashMap;
@@ -113,6 +113,14 @@ pub fn request_quota(cache: Arc<dyn Cache>, per_minute_max: u64) -> Arc<dyn Requ
 impl RequestQuota for LineQuota {
     async fn count_request(&self, account: Uuid, kind: &str) -> Result<(), TalkError> {
         self.take(Uuid::new_v5(&account, kind.as_bytes())).await
+    }
+
+    async fn add_for_day(&self, caller: Uuid, kind: &str, amount: u64) -> Option<CounterValue> {
+        let key = format!("{kind}:{caller}");
+        self.cache
+            .count(&key, amount, Duration::from_hours(24))
+            .await
+            .ok()
     }
 }
 

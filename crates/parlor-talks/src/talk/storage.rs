@@ -18,6 +18,8 @@ use uuid::Uuid;
 const BYTES_PER_WRITE: u64 = 32 << 10;
 /// A process lets an account use 1/n of its free space before measuring it again, because other processes do so too.
 const ALLOWANCE_SHARE: u64 = 8;
+/// What a guest may store, which is enough for their lines and a few saves.
+const GUEST_BYTES_MAX: u64 = 4 << 20;
 /// The allowances are dropped once this many accounts have one.
 const ALLOWANCES_MAX: usize = 100_000;
 
@@ -97,10 +99,7 @@ impl StorageQuota {
         bytes: RangeInclusive<u64>,
     ) -> Result<(), StorageShortage> {
         let (bytes_min, bytes_max) = bytes.into_inner();
-        // In both checks, a write is admitted if the store can't tell.
-        if self.disk_has_space(bytes_max).await == Ok(false) {
-            return Err(StorageShortage::Disk);
-        }
+        self.admit_on_disk(bytes_max).await?;
 
         let Some(quota_bytes) = self.quota_bytes else {
             return Ok(());
@@ -113,11 +112,14 @@ impl StorageQuota {
             return Ok(());
         }
 
-        let has_space = self
-            .account_has_space(account, bytes_min, quota_bytes)
-            .await;
-        if has_space == Ok(false) {
-            return Err(StorageShortage::Account { quota_bytes });
+        let shortage = self.account_shortage(account, bytes_min, quota_bytes).await;
+        shortage.ok().flatten().map_or(Ok(()), Err)
+    }
+
+    /// Checks that the disk keeps its reserve after this many more bytes. A write is admitted if the store can't tell.
+    pub async fn admit_on_disk(&self, bytes: u64) -> Result<(), StorageShortage> {
+        if self.disk_has_space(bytes).await == Ok(false) {
+            return Err(StorageShortage::Disk);
         }
         Ok(())
     }
@@ -161,21 +163,33 @@ impl StorageQuota {
         Ok(has_space)
     }
 
-    /// Measures what an account stores, and renews its allowance.
-    async fn account_has_space(
+    /// Measures what an account stores, and renews its allowance unless it has no room for `bytes` more.
+    async fn account_shortage(
         &self,
         account: Uuid,
         bytes: u64,
         quota_bytes: u64,
-    ) -> PortResult<bool> {
-        let stored = self.store.stored_bytes(account).await?;
+    ) -> PortResult<Option<StorageShortage>> {
+        let (stored, found) = tokio::try_join!(
+            self.store.stored_bytes(account),
+            self.store.account(AccountId(account))
+        )?;
+        let is_guest = found
+            .as_ref()
+            .is_some_and(|found| found.username.is_guest());
+        let (quota_bytes, shortage) = if is_guest && quota_bytes > GUEST_BYTES_MAX {
+            (GUEST_BYTES_MAX, StorageShortage::Guest)
+        } else {
+            (quota_bytes, StorageShortage::Account { quota_bytes })
+        };
+
         let free_bytes = match quota_bytes.checked_sub(stored + bytes) {
             Some(free_bytes) => free_bytes,
             // The allowance spares an administrator a measurement for each line, and ends soon after their role does.
-            None if self.is_admin(account).await? => quota_bytes,
+            None if found.is_some_and(|found| found.role == AccountRole::Admin) => quota_bytes,
             None => {
                 self.allowances.lock().remove(&account);
-                return Ok(false);
+                return Ok(Some(shortage));
             }
         };
 
@@ -184,7 +198,7 @@ impl StorageQuota {
             allowances.clear();
         }
         allowances.insert(account, free_bytes / ALLOWANCE_SHARE);
-        Ok(true)
+        Ok(None)
     }
 
     /// Takes bytes from an account's allowance, if it has that many.
@@ -196,11 +210,6 @@ impl StorageQuota {
             }
             _ => false,
         }
-    }
-
-    async fn is_admin(&self, account: Uuid) -> PortResult<bool> {
-        let found = self.store.account(AccountId(account)).await?;
-        Ok(found.is_some_and(|account| account.role == AccountRole::Admin))
     }
 }
 

@@ -48,7 +48,7 @@ impl StepRunner {
         }
 
         let mut recalled = record.recalled;
-        recalled.retain(|line| world.may_remember(character, line));
+        recalled.retain(|line| world.may_recall(character, line, Some(event.conversation)));
         let mut scene = Scene {
             envelope: event.original_event(),
             character: character.clone(),

@@ -160,6 +160,7 @@ fn authors(
     if !world.has_model_dialect() {
         return Ok(Authors::new());
     }
+    meter.limit_server(config.settings.daily_limits());
     let models = models::assemble(config, ModelUse::BySettings, meter, clock.clone())?;
     registry::authors(world, models.as_deref()).with_context(|| format!("world '{}'", world.name))
 }

@@ -51,6 +51,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     };
     let opening = OpeningRequest {
         is_scripted: false,
+        is_of_visitor: false,
         from: find_character(&world, args.from.as_deref())?,
         to: find_character(&world, args.to.as_deref())?,
         topic: args.topic,

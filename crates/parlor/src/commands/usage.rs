@@ -14,6 +14,7 @@ use parlor_gateway::usage::{
 use parlor_model::text::with_thousands_separators;
 use parlor_model::{Clock, SystemClock};
 use parlor_server::config::Config;
+use parlor_server::process::models;
 use std::collections::BTreeMap;
 
 const HEADINGS: [&str; 17] = [
@@ -98,7 +99,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
         days: args.days,
         today: SystemClock.now().date_naive(),
     };
-    let report = usage::report(&*store, &limits, config.settings.daily_limits(), filter).await?;
+    let report = usage::report(&*store, &limits, models::daily_limits(config), filter).await?;
     store.close().await;
 
     if args.json {

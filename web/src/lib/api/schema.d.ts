@@ -2051,7 +2051,8 @@ export interface paths {
          * Start a conversation
          * @description Answers as soon as the start is on disk; the characters talk on their own. With an
          *     `Idempotency-Key` the same request gives the same answer and starts nothing new, for a day at
-         *     least, also after a restart of the server. An empty body is `{}`.
+         *     least, also after a restart of the server. An empty body is `{}`. If a topic or a message comes from somebody who is no
+         *     operator and has no key, the conversation is not recalled in people's talks.
          */
         post: operations["start"];
         delete?: never;
@@ -6666,6 +6667,11 @@ export interface components {
         };
         /** @description The limits in force, and which of them can be changed. */
         LimitState: {
+            /**
+             * Format: int64
+             * @description The calls that the model has in a day, also by default; null for no limit.
+             */
+            callsPerDay: number | null;
             /** @description False if the server's roles run apart, or the run is being recorded. */
             canChange: boolean;
             /** @description The settings that fix a limit, such as `llm_temperature`, each with the variable or file that sets it. */
@@ -6684,7 +6690,8 @@ export interface components {
         LimitValues: {
             /**
              * Format: int64
-             * @description The maximum number of calls per day, in all worlds together. By default there is no limit.
+             * @description The maximum number of calls per day, in all worlds together. By default a hosted model has 2,000, unless any
+             *     other daily limit is set.
              */
             callsPerDayMax?: number | null;
             /**
@@ -22144,7 +22151,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `too_fast` */
+            /** @description `network_limit`: a caller without an account or a key has used up its day, `too_fast` */
             429: {
                 headers: {
                     [name: string]: unknown;

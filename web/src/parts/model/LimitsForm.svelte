@@ -109,7 +109,7 @@
         {const isIgnored = $derived(name === 'temperature' && ignoresTemperature)}
         <div>
           <label class="label" for="limit-{name}">{label}</label>
-          <input id="limit-{name}" class="field" inputmode={read === wholeNumberOf ? 'numeric' : 'decimal'} autocomplete="off" placeholder={usual} disabled={source !== undefined || !limits.canChange} aria-invalid={mistakes.some((field) => field.name === name)} aria-describedby={source || isIgnored ? `limit-${name}-hint` : undefined} bind:value={texts[name]} />
+          <input id="limit-{name}" class="field" inputmode={read === wholeNumberOf ? 'numeric' : 'decimal'} autocomplete="off" placeholder={name === 'callsPerDayMax' ? (limits.callsPerDay?.toLocaleString('en') ?? usual) : usual} disabled={source !== undefined || !limits.canChange} aria-invalid={mistakes.some((field) => field.name === name)} aria-describedby={source || isIgnored ? `limit-${name}-hint` : undefined} bind:value={texts[name]} />
           <div id="limit-{name}-hint">
             {#if isIgnored}<p class="hint">{model} ignores the temperature.</p>{/if}
             {#if source}<p class="soft hint">Set by {source}, so change it there.</p>{/if}

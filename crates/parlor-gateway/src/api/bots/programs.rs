@@ -7,6 +7,7 @@ use self::connection::BotConnection;
 use super::directory::bot_world;
 use super::unanswered::{PREFETCH, UnansweredLines};
 use crate::access::Viewer;
+use crate::admission::NetworkAllowance;
 use crate::auth::bearer;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Query};
@@ -22,7 +23,8 @@ use axum::response::Response;
 use futures::StreamExt;
 use parlor_macros::operation;
 use parlor_ports::bus::SubscribeOptions;
-use parlor_services::bots::{BotError, BotRequest};
+use parlor_services::bots::{BotError, BotReply, BotRequest};
+use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -107,6 +109,7 @@ impl BotAsk {
     ))]
 pub(crate) async fn ask(
     viewer: Viewer,
+    allowance: NetworkAllowance,
     State(app): State<AppState>,
     JsonBody(body): JsonBody<BotAsk>,
 ) -> Result<Json<Value>, Problem> {
@@ -114,8 +117,30 @@ pub(crate) async fn ask(
     let request = body
         .request()
         .map_err(|error| Problem::malformed("invalid_request", error.to_string()))?;
-    let reply = app.bots.ask(&world.name, request).await?;
+    let reply = ask_within(&app, &world, &allowance, request).await??;
     Ok(Json(json!(reply)))
+}
+
+/// Carries out a request, and counts what it stores and the answer that its words may get. The outer error is a refusal
+/// for the network of its sender.
+async fn ask_within(
+    app: &AppState,
+    world: &World,
+    allowance: &NetworkAllowance,
+    request: BotRequest,
+) -> Result<Result<BotReply, BotError>, Problem> {
+    let Some(bytes) = request.stored_bytes() else {
+        return Ok(app.bots.ask(&world.name, request).await);
+    };
+    let is_answered = bytes > 0 || matches!(request, BotRequest::Open { .. });
+    let answers = app.answers_in(world, allowance, is_answered.into()).await?;
+    allowance.admit_write(answers).await?;
+
+    let reply = app.bots.ask(&world.name, request).await;
+    if reply.is_ok() {
+        allowance.count_stored(bytes).await;
+    }
+    Ok(reply)
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -137,17 +162,20 @@ pub(crate) struct ConnectQuery {
         (status = 426, description = "`websocket_required`"),
     ))]
 pub(crate) async fn connect(
+    allowance: NetworkAllowance,
     State(app): State<AppState>,
     Query(query): Query<ConnectQuery>,
     headers: HeaderMap,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Result<Response, Problem> {
-    let key = bearer(&headers)
-        .map(str::to_owned)
-        .or(query.key)
+    // The header may hold an API key instead.
+    let key = query
+        .key
+        .or_else(|| bearer(&headers).map(str::to_owned))
         .unwrap_or_default();
     let holder = app.bots.holder(&key).await?;
     let upgrade = upgrade.map_err(|_| Problem::websocket_required())?;
+    let permit = allowance.open_stream()?;
 
     let bus_name = app
         .worlds
@@ -164,9 +192,11 @@ pub(crate) async fn connect(
         .max_message_size(FRAME_BYTES_MAX)
         .max_frame_size(FRAME_BYTES_MAX);
     Ok(upgrade.on_upgrade(move |socket| async move {
+        let _permit = permit;
         let (sink, frames) = socket.split();
         let connection = BotConnection {
             app,
+            allowance,
             holder,
             key,
             sink,

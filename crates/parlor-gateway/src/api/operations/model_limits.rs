@@ -26,7 +26,8 @@ pub(crate) struct LimitValues {
     reply_tokens_max: Option<u32>,
     /// 0 to 2. By default the provider's own.
     temperature: Option<f64>,
-    /// The maximum number of calls per day, in all worlds together. By default there is no limit.
+    /// The maximum number of calls per day, in all worlds together. By default a hosted model has 2,000, unless any
+    /// other daily limit is set.
     calls_per_day_max: Option<u64>,
     /// The same for the tokens that are read and written.
     tokens_per_day_max: Option<u64>,
@@ -111,6 +112,9 @@ impl LimitChanges {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct LimitState {
     values: LimitValues,
+    /// The calls that the model has in a day, also by default; null for no limit.
+    #[schema(required = true)]
+    calls_per_day: Option<u64>,
     /// The settings that fix a limit, such as `llm_temperature`, each with the variable or file that sets it.
     fixed: BTreeMap<String, String>,
     /// False if the server's roles run apart, or the run is being recorded.
@@ -250,6 +254,7 @@ fn current_limit_state(app: &AppState) -> Json<LimitState> {
             tokens_per_day_max: limits.tokens_per_day_max,
             check_every_line: limits.check_every_line,
         },
+        calls_per_day: app.models.daily_limits().calls_max,
         fixed: fixed
             .map(|(name, source)| (format!("llm_{name}"), source))
             .collect(),

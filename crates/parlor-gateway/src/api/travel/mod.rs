@@ -4,6 +4,7 @@ pub(crate) mod json;
 
 use super::{invalid_query, page_limit, parse_cursor};
 use crate::access::Viewer;
+use crate::admission::NetworkAllowance;
 use crate::api::travel::json::{Journey, PlaceState, RunBegun, States};
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Path, Query};
@@ -202,6 +203,7 @@ pub(crate) async fn latest_moves(
     ))]
 pub(crate) async fn send(
     viewer: Viewer,
+    allowance: NetworkAllowance,
     State(app): State<AppState>,
     Path(name): Path<String>,
     JsonBody(body): JsonBody<MoveRequest>,
@@ -211,6 +213,8 @@ pub(crate) async fn send(
         let detail = format!("at most {BY_HAND_MAX} travel in one message");
         return Err(Problem::refused("refused", detail).with("field", "characters"));
     }
+    app.admit_conversation(&world, &allowance).await?;
+
     let request = ManualMove {
         who: body.characters,
         to: body.to,
@@ -237,10 +241,12 @@ pub(crate) async fn send(
     ))]
 pub(crate) async fn begin(
     viewer: Viewer,
+    allowance: NetworkAllowance,
     State(app): State<AppState>,
     Path(name): Path<String>,
 ) -> Result<(StatusCode, Json<RunBegun>), Problem> {
     let world = app.enter(&viewer, &name)?;
+    app.admit_conversation(&world, &allowance).await?;
     let key = (app.ids)();
     let run = app.director.begin_run(&world.name, key).await?;
     Ok((StatusCode::ACCEPTED, Json(RunBegun::of(&world, run))))

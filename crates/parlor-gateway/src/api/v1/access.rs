@@ -2,6 +2,7 @@
 
 use super::OpenAiState;
 use crate::access::Viewer;
+use crate::admission::NetworkAllowance;
 use crate::auth::bearer;
 use crate::problem::Problem;
 use axum::extract::FromRequestParts;
@@ -12,7 +13,10 @@ use parlor_world::World;
 
 /// The caller: a program with a key, a person with an access token, or anonymous. A key belongs to no account, so it
 /// gives no access to people's private characters.
-pub(super) struct Caller(pub(super) Viewer);
+pub(super) struct Caller {
+    pub(super) viewer: Viewer,
+    pub(super) allowance: NetworkAllowance,
+}
 
 impl FromRequestParts<OpenAiState> for Caller {
     type Rejection = Problem;
@@ -20,17 +24,20 @@ impl FromRequestParts<OpenAiState> for Caller {
     /// Clients of this API always send some key. One that isn't ours is ignored; one that looks like ours must be
     /// valid, even in open worlds.
     async fn from_request_parts(parts: &mut Parts, state: &OpenAiState) -> Result<Self, Problem> {
-        match bearer(&parts.headers) {
+        let viewer = match bearer(&parts.headers) {
             Some(text) if text.starts_with(KEY_TAG) => {
-                let key = state.app.auth.key(text).await?;
-                Ok(Self(Viewer::from(Some(key))))
+                Viewer::from(Some(state.app.auth.key(text).await?))
             }
             // An access token is a JWT, which has three parts.
             Some(text) if text.split('.').count() == 3 => {
-                Ok(Self(Viewer::with_token(text, &state.app.auth).await))
+                Viewer::with_token(text, &state.app.auth).await
             }
-            _ => Ok(Self(Viewer::from(None))),
-        }
+            _ => Viewer::from(None),
+        };
+        Ok(Self {
+            viewer,
+            allowance: NetworkAllowance::of_request(parts),
+        })
     }
 }
 

@@ -1,5 +1,6 @@
 //! Produces the next line of a talk for either of the two APIs, whole or streamed.
 
+use super::access::Caller;
 use super::cut::StopFilter;
 use super::failure::completion_problem;
 use super::form::FormFields;
@@ -8,7 +9,7 @@ use super::help::Help;
 use super::request::TalkRequest;
 use super::stream::{AnswerStream, PIECES_MAX};
 use super::{OpenAiState, models};
-use crate::access::Viewer;
+use crate::admission::release_slot;
 use crate::api::events::EVENT_STREAM_HEADERS;
 use crate::limits::MODEL_TIME_MAX;
 use crate::problem::Problem;
@@ -31,7 +32,7 @@ use uuid::Uuid;
 /// Answers a talk in the format that `make_format` provides.
 pub(super) async fn answer<F: AnswerFormat>(
     state: &OpenAiState,
-    viewer: &Viewer,
+    Caller { viewer, allowance }: &Caller,
     mut request: TalkRequest,
     make_format: impl FnOnce(AnswerHeader) -> F,
 ) -> Result<Response, Problem> {
@@ -46,6 +47,11 @@ pub(super) async fn answer<F: AnswerFormat>(
     let is_story = world.is_story_with(std::slice::from_ref(&character), request.is_story);
     let mut help = Help::of(&world, is_story, &mut request.talk, &request.form);
     count_help(state, &world, &help).await;
+    let is_unpaid = viewer.account().is_none() && !viewer.has_key();
+    if is_unpaid && options.models.model_of(&world).is_some() {
+        let admitted = allowance.admit_unpaid_answer().await;
+        admitted.map_err(|refusal| help.ahead_of(refusal))?;
+    }
 
     // Divide the request among the response's header, its filter for stop strings, and the question to the character.
     let header = AnswerHeader {
@@ -148,7 +154,10 @@ struct PendingQuestion {
 impl PendingQuestion {
     async fn ask(self, pieces: Option<mpsc::Sender<String>>) -> Result<CharacterAnswer, Problem> {
         let id = self.request.id;
-        let listener = CompletionListener { pieces };
+        let listener = CompletionListener {
+            pieces,
+            on_prepared: Some(release_slot),
+        };
         let error = match self.completion.answer(self.request, listener).await {
             Ok(answer) => return Ok(answer),
             Err(error) => error,

@@ -19,13 +19,13 @@ const FINGERPRINT: &str = concat!("parlor-", env!("CARGO_PKG_VERSION"));
 
 pub(super) async fn complete(
     State(state): State<OpenAiState>,
-    Caller(viewer): Caller,
+    caller: Caller,
     request: Request,
 ) -> Result<Response, Problem> {
     let body = body_of(request, &state).await?;
     let talk = TalkRequest::of_chat(&body)?;
     let with_usage = talk.usage_in_stream;
-    answer(&state, &viewer, talk, |header| Chunks {
+    answer(&state, &caller, talk, |header| Chunks {
         header,
         with_usage,
         around_words: OnceLock::new(),

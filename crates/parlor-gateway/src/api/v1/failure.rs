@@ -23,6 +23,7 @@ pub(super) fn completion_problem(
         CompletionError::UnknownCharacter(..) => {
             Problem::not_found("model_not_found", detail).with("param", "model")
         }
+        CompletionError::TooLong => too_long(character, fields),
         CompletionError::Busy => {
             Problem::new(StatusCode::TOO_MANY_REQUESTS, "rate_limit_exceeded", detail)
                 .with_header(header::RETRY_AFTER, HeaderValue::from(1))

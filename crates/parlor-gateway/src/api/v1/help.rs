@@ -113,6 +113,19 @@ impl Help {
         })
     }
 
+    /// Begins a refusal with the help, if there is any.
+    pub(super) fn ahead_of(&self, refusal: Problem) -> Problem {
+        match &self.paragraph {
+            Some(paragraph) => {
+                let detail = format!("{paragraph}{SEPARATOR}{}", refusal.detail());
+                refusal
+                    .with_detail(detail)
+                    .with("crisis_help", paragraph.as_str())
+            }
+            None => refusal,
+        }
+    }
+
     /// Adds the help to an error in a request for JSON, because no gentle line can replace a JSON
     /// answer.
     pub(super) fn added_to(&self, problem: Problem) -> Problem {

@@ -41,7 +41,7 @@ impl ModelObject {
 /// The characters of all worlds that the caller may enter.
 pub(super) async fn list(
     State(state): State<OpenAiState>,
-    Caller(viewer): Caller,
+    Caller { viewer, .. }: Caller,
 ) -> Json<ModelList> {
     let worlds = state.app.worlds.with_placeholders();
     let models = worlds
@@ -60,7 +60,7 @@ pub(super) async fn list(
 
 pub(super) async fn retrieve(
     State(state): State<OpenAiState>,
-    Caller(viewer): Caller,
+    Caller { viewer, .. }: Caller,
     Path(id): Path<String>,
 ) -> Result<Json<ModelObject>, Problem> {
     let (world, character) = find(&state, &viewer, &id)?;

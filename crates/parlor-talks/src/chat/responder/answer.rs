@@ -374,7 +374,9 @@ impl Responder {
         error: &CompletionError,
     ) -> Option<PreparedStep> {
         let cause = match error {
-            CompletionError::UnknownCharacter(..) | CompletionError::NoModel(_) => return None,
+            CompletionError::UnknownCharacter(..)
+            | CompletionError::NoModel(_)
+            | CompletionError::TooLong => return None,
             CompletionError::NoWords { cause, .. } if !cause.is_retryable() => return None,
             CompletionError::NoWords { cause, .. } | CompletionError::Port(cause) => cause.clone(),
             CompletionError::Busy => PortError::retryable("no answer yet", error),

@@ -129,7 +129,7 @@ impl Answerer {
         prompt.macros = world.greeting_variables(context.talk, context.turn.speaker);
         let values = self.turn_values(&world, context).await?;
         prompt.share_values(values.known_to_speaker(&world, context));
-        prompt.add_card();
+        let mut prompt = self.parts.cards.with_card(prompt).await?;
 
         let danger = self
             .check_turn(&runtime, context, (&talk, &history), &mut prompt)
@@ -364,7 +364,7 @@ impl Answerer {
             return Ok(prompt);
         };
         let mut recalled = self.parts.store().remind(&reminder).await?;
-        recalled.retain(|line| world.may_remember(talk.character, line));
+        recalled.retain(|line| world.may_recall(talk.character, line, None));
         recalled.retain(|line| is_recallable(&world.crisis_phrases, &line.text));
         // In a world with companions, the lines under this name belong to other people's companions.
         if !recalled.is_empty() && matches!(CompanionRules::of(world), Ok(None)) {

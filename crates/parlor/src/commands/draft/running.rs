@@ -63,6 +63,7 @@ pub(super) async fn run(
     // The store is where the daily limits are counted.
     let store: Arc<dyn Store> = open_or_create_store(config).await?;
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
+    meter.limit_server(settings.daily_limits());
     let models = models::assemble(config, ModelUse::BySettings, &meter, clock)?;
     let filler = drafting::filler(models.as_deref(), settings, &name, None)?
         .with_context(|| no_model_message(files, &name))?;

@@ -47,7 +47,7 @@ pub(crate) struct LoadArgs {
     /// Wait at most this many seconds for the last conversation to end
     #[arg(long, value_name = "SECONDS", default_value_t = 300)]
     patience: u64,
-    /// An API key, if the world is not open to everybody
+    /// An API key, which a server on another machine or in a container needs for a large load
     #[arg(
         long,
         value_name = "KEY",

@@ -5,9 +5,11 @@ use parlor_accounts::SignUp;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
 use parlor_model::retention::{Retention, RetentionScope};
+use parlor_model::text::with_thousands_separators;
 use parlor_server::addresses;
 use parlor_server::config::{Settings, USUAL_BUS, USUAL_STORE, redact};
 use parlor_server::process::left_closed::{self, WayToOpen};
+use parlor_server::process::model_slot::ConfiguredModels;
 use parlor_server::process::wiring::ServerParts;
 use parlor_server::process::workers::Starts;
 use parlor_server::process::{models, own_life, strangers};
@@ -49,6 +51,7 @@ impl Banner {
         let in_use = models::in_words(&worlds, &parts.settings, &current.keys);
         self.add("model", [in_use]);
         self.add("hosted", describe_forwarding(parts).await);
+        self.add("limit", describe_default_limit(&current));
         self.add("key", models::offers(&current.config, &current.keys));
         self.add(
             "spends",
@@ -127,6 +130,16 @@ fn add_first_world(
     if let Some((label, request)) = first_request(world, address, parts.settings.sign_up) {
         banner.add(label, [request]);
     }
+}
+
+/// Names the daily limit of a hosted model, unless the operator has chosen it.
+fn describe_default_limit(models: &ConfiguredModels) -> Option<String> {
+    let is_default = !models.config.settings.has_daily_limit();
+    let calls = models.daily_limits.calls_max.filter(|_| is_default)?;
+    Some(format!(
+        "{} calls a day, as for any hosted model (llm_calls_per_day_max sets another limit)",
+        with_thousands_separators(calls)
+    ))
 }
 
 /// Says where the talks go, if the model is one that Ollama only forwards.

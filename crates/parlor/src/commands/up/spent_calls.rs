@@ -25,7 +25,7 @@ pub(super) fn announce(
             .await
             .is_some()
         {
-            let limits = models.current().config.settings.daily_limits();
+            let limits = models.current().daily_limits;
             for world in runner
                 .worlds()
                 .all()

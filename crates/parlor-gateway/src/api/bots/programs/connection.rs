@@ -1,5 +1,6 @@
 //! Serves a bot's WebSocket connection.
 
+use crate::admission::NetworkAllowance;
 use crate::api::bots::unanswered::{BotTurn, PREFETCH, UnansweredLines};
 use crate::state::AppState;
 use axum::extract::ws::{Message, WebSocket};
@@ -19,6 +20,7 @@ const SEND_TIME_MAX: Duration = Duration::from_secs(10);
 /// A bot's connection.
 pub(super) struct BotConnection {
     pub(super) app: AppState,
+    pub(super) allowance: NetworkAllowance,
     pub(super) holder: KeyHolder,
     pub(super) key: String,
     pub(super) sink: SplitSink<WebSocket, Message>,
@@ -148,10 +150,7 @@ impl BotConnection {
         };
 
         let reply = match parsed {
-            Ok(request) => {
-                let request = request.with_key(&self.key);
-                self.app.bots.ask(&self.holder.world, request).await
-            }
+            Ok(request) => self.ask(request.with_key(&self.key)).await,
             Err(error) => Err(BotError::refused("invalid_request", error.to_string())),
         };
 
@@ -174,6 +173,18 @@ impl BotConnection {
             Ok(BotReply::Left) => Err(Disconnect),
             _ => Ok(()),
         }
+    }
+
+    async fn ask(&self, request: BotRequest) -> Result<BotReply, BotError> {
+        let admitted = async {
+            self.allowance.count_frame().await?;
+            let world = self.app.world(self.holder.world.as_str())?;
+            super::ask_within(&self.app, &world, &self.allowance, request).await
+        };
+        admitted.await.map_err(|problem| BotError {
+            retryable: problem.status().is_server_error() || problem.code() == "too_fast",
+            ..BotError::refused(problem.code(), problem.detail())
+        })?
     }
 
     async fn send(&mut self, frame: &Value) -> Result<(), Disconnect> {

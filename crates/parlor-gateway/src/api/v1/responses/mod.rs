@@ -15,12 +15,12 @@ use events::ResponseEvents;
 
 pub(super) async fn create(
     State(state): State<OpenAiState>,
-    Caller(viewer): Caller,
+    caller: Caller,
     request: Request,
 ) -> Result<Response, Problem> {
     let body = body_of(request, &state).await?;
     let (talk, echo) = request::read(&body)?;
-    answer(&state, &viewer, talk, |header| {
+    answer(&state, &caller, talk, |header| {
         ResponseEvents::new(header, echo)
     })
     .await
