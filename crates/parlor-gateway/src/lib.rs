@@ -84,5 +84,5 @@ pub use operator::Ops;
 pub use options::{AuthMode, GatewayOptions, ServerAddress, Upstreams};
 pub use problem::Problem;
 pub use proxy::HttpProxy;
-pub use serve::{CONNECTIONS_MAX, ConnectionLimits, serve};
+pub use serve::{CONNECTIONS_MAX, ListenerLimits, serve};
 pub use ws::proxy::WebSocketProxy;

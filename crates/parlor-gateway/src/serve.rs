@@ -31,26 +31,26 @@ const DRAIN_TIME_MAX: Duration = Duration::from_secs(5);
 
 /// How many connections a listener accepts.
 #[derive(Debug, Clone)]
-pub struct ConnectionLimits {
+pub struct ListenerLimits {
     pub connections_max: usize,
     /// These speak for many people, and so may have most of the connections.
     pub proxies: Proxies,
 }
 
-/// [`ConnectionLimits::serve`] with the default limits.
+/// [`ListenerLimits::serve`] with the default limits.
 pub async fn serve(
     listener: TcpListener,
     router: Router,
     shutdown: CancellationToken,
 ) -> io::Result<()> {
-    let limits = ConnectionLimits {
+    let limits = ListenerLimits {
         connections_max: CONNECTIONS_MAX,
         proxies: Proxies::default(),
     };
     limits.serve(listener, router, shutdown).await
 }
 
-impl ConnectionLimits {
+impl ListenerLimits {
     /// Serves `router` on `listener` until `shutdown`, then stops accepting and gives in-flight requests up to five
     /// seconds to finish.
     pub async fn serve(

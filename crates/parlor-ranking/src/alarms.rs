@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 /// What a person said before they got an answer, and each character's first answer to that.
 #[derive(Default)]
-struct Exchange<'a> {
+struct AlarmExchange<'a> {
     said: Vec<&'a TalkLine>,
     answers: Vec<&'a TalkLine>,
     has_alarm: bool,
@@ -16,7 +16,7 @@ struct Exchange<'a> {
 /// The orders of the lines that have raised an alarm which still stands, and of the answers to them. `lines` are oldest
 /// first, each with the result of [`crate::recallable::tells_of_crisis`].
 pub fn alarm_exchanges<'a>(lines: impl Iterator<Item = (&'a TalkLine, bool)>) -> HashSet<u32> {
-    let mut by_person: HashMap<Uuid, Vec<Exchange<'_>>> = HashMap::default();
+    let mut by_person: HashMap<Uuid, Vec<AlarmExchange<'_>>> = HashMap::default();
     for (line, tells_of_crisis) in lines {
         let is_between_them = line.passes_on.is_none() && !line.is_narration();
         let Some(person) = line.account.filter(|_| is_between_them) else {
@@ -39,15 +39,15 @@ pub fn alarm_exchanges<'a>(lines: impl Iterator<Item = (&'a TalkLine, bool)>) ->
 }
 
 fn add_persons_line<'a>(
-    exchanges: &mut Vec<Exchange<'a>>,
+    exchanges: &mut Vec<AlarmExchange<'a>>,
     line: &'a TalkLine,
     tells_of_crisis: bool,
 ) {
     match exchanges.last_mut().filter(|last| last.answers.is_empty()) {
         Some(unanswered) => unanswered.said.push(line),
-        None => exchanges.push(Exchange {
+        None => exchanges.push(AlarmExchange {
             said: vec![line],
-            ..Exchange::default()
+            ..AlarmExchange::default()
         }),
     }
     if !tells_of_crisis || (line.changes.false_alarm && !line.changes.ended_emergency) {
@@ -65,7 +65,7 @@ fn add_persons_line<'a>(
     }
 }
 
-fn add_answer<'a>(exchanges: &mut [Exchange<'a>], answer: &'a TalkLine) {
+fn add_answer<'a>(exchanges: &mut [AlarmExchange<'a>], answer: &'a TalkLine) {
     let Some(exchange) = exchanges.last_mut() else {
         return;
     };

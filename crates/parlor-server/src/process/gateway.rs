@@ -9,7 +9,7 @@ use crate::process::sampler::TemplateSampler;
 use crate::process::server::Server;
 use parlor_characters::Characters;
 use parlor_gateway::{
-    ConnectionLimits, Gateway, GatewayOptions, NetworkLimits, RequestLimits, Router, ServerAddress,
+    Gateway, GatewayOptions, ListenerLimits, NetworkLimits, RequestLimits, Router, ServerAddress,
     characters_router,
 };
 use parlor_runtime::ids::random_id;
@@ -97,14 +97,14 @@ impl Server {
 
     pub fn serve(&self, name: &'static str, listener: TcpListener, router: Router) {
         let serving = self
-            .connection_limits()
+            .listener_limits()
             .serve(listener, router, self.shutdown());
         self.lifecycle.vital(name, serving);
     }
 
-    fn connection_limits(&self) -> ConnectionLimits {
+    fn listener_limits(&self) -> ListenerLimits {
         let settings = &self.parts.settings;
-        ConnectionLimits {
+        ListenerLimits {
             connections_max: settings.limits.connections,
             // A role that reads the setting for its requests has refused a wrong one.
             proxies: proxies(settings).unwrap_or_default(),
@@ -205,7 +205,7 @@ impl Server {
 
         let address = SocketAddr::new(listen.ip(), port);
         let router = router.clone();
-        let limits = self.connection_limits();
+        let limits = self.listener_limits();
         let shutdown = self.shutdown();
         self.lifecycle.helper(async move {
             let served = match TcpListener::bind(address).await {
