@@ -193,6 +193,12 @@ impl DailyBudget {
             return Ok(ticket);
         }
 
+        // A lease that was given up, as when the limits changed, counts as spent until the store knows of it.
+        self.write_corrections().await.map_err(|error| {
+            let message = format!("{} can't return calls: {error}", self.name());
+            ModelError::new(ModelFault::Unreachable, message)
+        })?;
+
         // Other calls may use up the new lease first. Try a few rounds, then treat it as a refusal.
         for _ in 0..LEASES_MAX {
             let now = self.clock.now();
@@ -222,7 +228,7 @@ impl DailyBudget {
     pub(super) async fn flush(&self, scope: FlushScope) -> Result<(), PortError> {
         // A lease that is taken while a correction is on its way would not count that spending.
         let _no_new_lease = self.store_access.lock().await;
-        let corrections = {
+        {
             let now = self.clock.now();
             let mut state = self.state.lock();
             let is_stale = now - state.used_at >= LEASE_IDLE || now.date_naive() != state.day;
@@ -231,9 +237,13 @@ impl DailyBudget {
             } else {
                 LeaseState::InUse
             });
-            std::mem::take(&mut state.corrections)
-        };
+        }
+        self.write_corrections().await
+    }
 
+    /// The caller holds `store_access`.
+    async fn write_corrections(&self) -> Result<(), PortError> {
+        let corrections = std::mem::take(&mut self.state.lock().corrections);
         for (day, correction) in corrections {
             if correction != UsageCorrection::default() {
                 self.store.correct(&self.key_for(day), correction).await?;

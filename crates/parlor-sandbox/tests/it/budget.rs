@@ -230,6 +230,27 @@ async fn a_small_budget_is_spent_to_the_last_call() {
 }
 
 #[tokio::test]
+async fn a_changed_limit_counts_only_the_calls_that_were_made() {
+    let dir = tempfile::tempdir().unwrap();
+    let clock = morning();
+    let store = open(&dir.path().join("parlor.db"), &clock).await;
+    let meter = meter(&store, &clock);
+    let model = meter.metered(Arc::new(Provider::default()), &world(None, None));
+    let limits = |calls| DailyLimits {
+        calls_max: Some(calls),
+        tokens_max: None,
+    };
+
+    meter.limit_server(limits(1_000));
+    ask(&model).await.unwrap();
+    meter.limit_server(limits(3));
+
+    ask(&model).await.unwrap();
+    ask(&model).await.unwrap();
+    assert!(ask(&model).await.is_err());
+}
+
+#[tokio::test]
 async fn tokens_are_charged_as_the_provider_counts_them() {
     let dir = tempfile::tempdir().unwrap();
     let clock = morning();
