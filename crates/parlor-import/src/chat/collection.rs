@@ -258,7 +258,7 @@ impl Collection {
             if (entry.at, number) < oldest {
                 continue;
             }
-            if last.is_some_and(|last| is_owner_scoped(last, entry)) {
+            if last.is_some_and(|last| starts_conversation(last, entry)) {
                 out.write_all(b"\n")?;
             }
             let name = &names[entry.from as usize];
@@ -301,7 +301,7 @@ impl Collection {
 }
 
 /// True if `next` starts a new conversation: another thread, or after a long silence.
-fn is_owner_scoped(last: &CollectedMessage, next: &CollectedMessage) -> bool {
+fn starts_conversation(last: &CollectedMessage, next: &CollectedMessage) -> bool {
     let silence = next
         .at
         .zip(last.at)

@@ -132,13 +132,15 @@ fn end_of_stamp(head: &str) -> Option<(usize, usize, StampDelimiter)> {
     let mut chars = head.char_indices().peekable();
     while let Some((at, c)) = chars.next() {
         let after = chars.peek().map_or(' ', |(_, c)| *c);
-        let is_owner_scoped = is_space_or_mark(after);
-        if matches!(c, '-' | '–' | '—' | '‑' | '−') && is_owner_scoped && before.is_whitespace()
+        let is_followed_by_space = is_space_or_mark(after);
+        if matches!(c, '-' | '–' | '—' | '‑' | '−')
+            && is_followed_by_space
+            && before.is_whitespace()
         {
             // An earlier colon ends the stamp, and the dash is then text: "31/12/13 23:59:58: Ann: back - at last".
             return Some(colon.unwrap_or((at, c.len_utf8(), StampDelimiter::Dash)));
         }
-        if c == ':' && is_owner_scoped && colon.is_none() {
+        if c == ':' && is_followed_by_space && colon.is_none() {
             colon = Some((at, 1, StampDelimiter::Colon));
         }
         before = c;

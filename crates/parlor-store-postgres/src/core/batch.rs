@@ -167,6 +167,7 @@ pub(crate) async fn write(
         && outbox.replaces.is_empty();
 
     let sql = if only_lines { WRITE_LINES } else { WRITE };
+    // Parameters are numbered in the order in which they are bound.
     let query = bind_changed(query!(sql), &changed);
     let query = bind_said(query, ledger).bind(now);
     let mut query = bind_bundles(query, outbox);
@@ -200,7 +201,7 @@ pub(crate) struct OutboxPart {
     pub(crate) replaces: Vec<EventId>,
 }
 
-/// $37 to $52.
+/// Binds the conversations that the batch opens, for the part `opened` of [`WRITE`].
 fn bind_opened<'q>(query: Query<'q>, opened: &[(&LedgerEntry, i64)]) -> Query<'q> {
     let conversations = opened.iter().map(|(entry, _)| &entry.conversation);
     bind!(
@@ -224,7 +225,7 @@ fn bind_opened<'q>(query: Query<'q>, opened: &[(&LedgerEntry, i64)]) -> Query<'q
     )
 }
 
-/// $1 to $10.
+/// Binds the conversations that the batch changes, for the parts `found` and `changed`.
 fn bind_changed<'q>(query: Query<'q>, changed: &[&LedgerEntry]) -> Query<'q> {
     let conversations = changed.iter().map(|entry| &entry.conversation);
     let prior = changed.iter().map(|entry| entry.prior);
@@ -243,7 +244,7 @@ fn bind_changed<'q>(query: Query<'q>, changed: &[&LedgerEntry]) -> Query<'q> {
     )
 }
 
-/// $11 to $30.
+/// Binds the new messages, for the part `said`.
 fn bind_said<'q>(query: Query<'q>, ledger: &Ledger<'_>) -> Query<'q> {
     let said = &ledger.said;
     let messages = said.iter().map(|s| s.message);
@@ -272,7 +273,7 @@ fn bind_said<'q>(query: Query<'q>, ledger: &Ledger<'_>) -> Query<'q> {
     )
 }
 
-/// $53 to $58.
+/// Binds the entries of the log of changes, for the part `happened`.
 fn bind_happened<'q>(query: Query<'q>, happened: &[LoggedChange]) -> Query<'q> {
     bind!(
         query,
@@ -285,7 +286,7 @@ fn bind_happened<'q>(query: Query<'q>, happened: &[LoggedChange]) -> Query<'q> {
     )
 }
 
-/// $59 to $68.
+/// Binds the outbox rows that wait for later, for the part `parked`.
 fn bind_parked<'q>(query: Query<'q>, parked: &[&OutboxRow]) -> Query<'q> {
     let envelopes = parked.iter().map(|row| &*row.envelope);
     bind!(
@@ -303,7 +304,7 @@ fn bind_parked<'q>(query: Query<'q>, parked: &[&OutboxRow]) -> Query<'q> {
     )
 }
 
-/// $32 to $36.
+/// Binds the outbox bundles to add and to delete, for the parts `bundled` and `emptied`.
 fn bind_bundles<'q>(query: Query<'q>, outbox: &OutboxPart) -> Query<'q> {
     let bundles = &outbox.bundles;
     bind!(
