@@ -43,6 +43,7 @@ test('after signing out, the back button shows nothing of the previous user', as
   assert.equal(await page.getByText('This stays between us.').isVisible(), false);
   await page.getByRole('link', { name: 'Choose somebody to talk with' }).waitFor();
   assert.equal(await page.getByText('This stays between us.').count(), 0);
+  assert.ok(await page.evaluate(() => window.isKept), 'the browser has kept the page again');
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

@@ -113,7 +113,7 @@ test('a mystery is drafted with its cost in view, is stopped and continued, and 
 
 test('a mystery from a story file keeps its solution hidden until the operator asks for it', async (t) => {
   const page = await openForm(t);
-  await page.getByLabel('Choose a story').setInputFiles({ name: 'story.txt', mimeType: 'text/plain', buffer: Buffer.from('Drei Bäcker und ein Geheimnis', 'latin1') });
+  await page.getByLabel('Choose a story').setInputFiles({ name: 'story.txt', mimeType: 'text/plain', buffer: Buffer.from('\ufeffDrei Bäcker und ein Geheimnis', 'utf16le') });
   await page.getByLabel('Make it a mystery').check();
   await page.getByLabel('Hide the solution').check();
   await page.getByText('A mystery with 3 characters, in German.').waitFor();

@@ -38,11 +38,11 @@ class Me {
   #retryMs = RETRY_MS_MIN;
   #retry: ReturnType<typeof setTimeout> | undefined;
   /** Other tabs, which have the same cookie. */
-  #tabs = new BroadcastChannel('parlor.signed-in');
+  #tabs: BroadcastChannel | null = null;
 
   constructor() {
     csrf.renew = () => this.#renew();
-    this.#tabs.onmessage = () => void this.#renew();
+    this.#listenToTabs();
     // Browsers cache pages that were left and restore them as they were, so no personal data may remain on one.
     addEventListener('pagehide', ({ persisted }) => persisted && this.#leave());
     addEventListener('pageshow', ({ persisted }) => persisted && void this.#comeBack());
@@ -145,7 +145,7 @@ class Me {
       const signedIn = await request();
       if (guest !== undefined && signedIn.account) handOverDrafts(guest, signedIn.account.id);
       this.#be(signedIn);
-      this.#tabs.postMessage(null);
+      this.#tabs?.postMessage(null);
     } catch (error) {
       this.#later();
       throw error;
@@ -158,7 +158,7 @@ class Me {
   #gone(): void {
     clearDrafts();
     this.forget();
-    this.#tabs.postMessage(null);
+    this.#tabs?.postMessage(null);
   }
 
   /** Rechecks who is signed in; true if it is the same person as before. */
@@ -231,9 +231,17 @@ class Me {
     watch?.close();
   }
 
+  #listenToTabs(): void {
+    this.#tabs = new BroadcastChannel('parlor.signed-in');
+    this.#tabs.onmessage = () => void this.#renew();
+  }
+
   /** Removes this person's data from the page before the browser caches it, and hides the rest. */
   #leave(): void {
     this.#drop();
+    // A message makes the browser discard a cached page, even while the person is going back to it.
+    this.#tabs?.close();
+    this.#tabs = null;
     flushSync(() => {
       this.ready = false;
     });
@@ -242,6 +250,7 @@ class Me {
 
   /** The page was restored from the cache: check who is signed in before showing it. */
   async #comeBack(): Promise<void> {
+    this.#listenToTabs();
     await this.load();
     await tick();
     document.documentElement.style.visibility = '';

@@ -68,7 +68,7 @@ async function kindOfArchive(file: Blob): Promise<FileKind | null> {
   return has('world.toml') ? 'world' : null;
 }
 
-/** Reads UTF-16, with or without its mark, or else UTF-8. In a code page, the keys are still the same. */
+/** Reads enough to find the keys, also in an encoding that the server refuses, so that the person gets its message. */
 function decode(bytes: Uint8Array): string {
   const [first, second] = bytes;
   if (first === 0xff || second === 0) return new TextDecoder('utf-16le').decode(bytes);
@@ -88,7 +88,7 @@ function kindOfText(text: string): FileKind | null {
   const first: unknown = Array.isArray(value) ? value[0] : value;
   if (isObject(first)) return Array.isArray(value) && isLoreEntry(first) ? 'lorebook' : kindOfObject(first);
 
-  // A chat in a code page such as Shift JIS is not JSON until the server has decoded it.
+  // A chat in a code page such as Shift JIS may not be JSON when it is read like this.
   if (/^\s*[[{]/.test(text) && text.includes('"mes":')) return 'chat';
   if (/^\s*(\[\s*world\s*\]|world\s*(\.|=\s*\{))/m.test(text)) return 'world';
   return /^(char_)?name:/m.test(text) && /^(context|greeting|char_persona|char_greeting):/m.test(text) ? 'card' : null;

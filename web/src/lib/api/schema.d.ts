@@ -5485,7 +5485,7 @@ export interface components {
              *     else 4, and 5 in a mystery.
              */
             characters?: number | null;
-            /** @description Instead of `text`: the bytes of a text file in any encoding, in Base64. */
+            /** @description Instead of `text`: the bytes of a text file, UTF-8 or UTF-16, in Base64. */
             file?: string | null;
             /** @description Withhold whatever would spoil the mystery. */
             hideSolution?: boolean;

@@ -1,1 +1,0 @@
-import"./index-D2rzaJrz.js";import{t}from"./Sheet-3lz4Iph.js";import{t as e}from"./AccountForm-qyleC23.js";function n(n,r){t(n,{title:`A nest of your own`,about:`An account keeps your companions for you`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get beginsNew(){return r.isNew},get forNest(){return r.world},level:3})},$$slots:{default:!0}})}export{n as default};

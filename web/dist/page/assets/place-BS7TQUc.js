@@ -1,1 +1,0 @@
-import{zt as e}from"./index-D2rzaJrz.js";var t=e(()=>({left:null}));export{t};
