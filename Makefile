@@ -49,8 +49,7 @@ help: ## List these targets
 
 up: ## Build quickly and start: the Friends talk (ARGS="--listen ..")
 	@$(QUICK_CARGO) build --package parlor $(FEATURES)
-	@mkdir -p $(TARGET)/release && rm -f $(TARGET)/release/parlor && cp $(TARGET)/debug/parlor $(TARGET)/release/
-	$(TARGET)/release/parlor up $(ARGS)
+	$(TARGET)/debug/parlor up $(ARGS)
 
 web: ## Build the web page again after a change in web/, to be committed with it (needs Node.js 26 or newer)
 	@if node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null; \

@@ -283,7 +283,6 @@ fn find_program(path: &Path) -> anyhow::Result<PathBuf> {
     Ok(program)
 }
 
-/// `make up` leaves its quick build where an optimised one is expected.
 fn warn_of_quick_build(program: &Path) -> anyhow::Result<()> {
     let version = std::process::Command::new(program)
         .arg("--version")

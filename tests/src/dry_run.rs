@@ -107,7 +107,7 @@ fn install_mocks(home: &Path, boxes: &[CodeBox]) {
     let is_part = |c: char| c.is_ascii_alphanumeric() || "._-/".contains(c);
     let text = boxes.iter().flat_map(|one| one.text.split(|c| !is_part(c)));
     let words = text.filter(|word| word.starts_with(|c: char| c.is_ascii_alphabetic()));
-    // The longest first: `target/release` is a directory where `target/release/parlor` is a program.
+    // The longest first: `target/debug` is a directory where `target/debug/parlor` is a program.
     for word in words
         .chain(["kill"])
         .collect::<BTreeSet<_>>()
