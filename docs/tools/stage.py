@@ -13,17 +13,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 LOCAL_LINK = re.compile(r"\[([^\]]*)\]\((?!\w+:)([^)#\s]+)(#[^)]*)?\)")
-# The script keeps the address's fragment, which a refresh would drop.
-REDIRECT = """<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<title>This page has moved</title>
-<link rel="canonical" href="{target}">
-<script>location.replace("{target}" + location.hash)</script>
-<noscript><meta http-equiv="refresh" content="0; url={target}"></noscript>
-<a href="{target}">This page has moved.</a>
-</html>
-"""
 
 
 def stage(file: Path, pages: Path) -> None:
@@ -67,29 +56,11 @@ def navigation() -> list[object]:
     return parts
 
 
-def write_redirects(pages: Path) -> None:
-    """Writes a page at each earlier address that leads to today's."""
-    lines = (DOCS / "tools/moved.txt").read_text("utf-8").splitlines()
-    for old, new in (line.split() for line in lines if not line.startswith("#")):
-        if (DOCS / old).exists() or not (DOCS / new).is_file():
-            sys.exit(f"docs/tools/moved.txt: {old} must be gone, and {new} must exist")
-        file = pages / "docs" / site_path(old)
-        target = Path(os.path.relpath(pages / "docs" / site_path(new), file.parent)).as_posix()
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text(REDIRECT.format(target=target), "utf-8")
-
-
-def site_path(page: str) -> str:
-    """The file that MkDocs makes of a page."""
-    return page.replace("README.md", "index.md").removesuffix(".md") + ".html"
-
-
 def main() -> None:
     """Fills the directory that the first argument names."""
     out = Path(sys.argv[1])
     for page in [ROOT / "README.md", *DOCS.rglob("*.md")]:
         stage(page, out / "pages")
-    write_redirects(out / "pages")
     settings = (DOCS / "tools/mkdocs.yml").read_text("utf-8")
     (out / "mkdocs.yml").write_text(f"{settings}nav: {json.dumps(navigation())}\n", "utf-8")
 

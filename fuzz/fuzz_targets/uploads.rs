@@ -52,7 +52,7 @@ pub(crate) fn worlds(bytes: &[u8]) {
 pub(crate) fn stories(bytes: &[u8]) {
     if let Ok(decoded) = parlor_model::files::encoding::decode(bytes) {
         let options = DraftOptions {
-            source: decoded.text.into_owned(),
+            source: decoded.into_owned(),
             ..DraftOptions::default()
         };
         assert_eq!(DraftBrief::new(&options, 7), DraftBrief::new(&options, 7));

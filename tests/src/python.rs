@@ -13,7 +13,7 @@ use std::process::{Command, Stdio};
 pub fn python_with(packages: &[&str]) -> PathBuf {
     assert!(
         std::env::var_os("PARLOR_TEST_FIRST_TIER").is_none(),
-        "`make test` installs nothing: list this test in tests/second-tier.txt"
+        "`make test` installs nothing: mark this test with #[ignore = \"installs Python packages: make test-all\"]"
     );
 
     let wanted = packages.join(" ");

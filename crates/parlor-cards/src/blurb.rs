@@ -3,7 +3,7 @@
 use super::macros::{cut, with_names};
 use parlor_model::text::shorten;
 use parlor_model::text::words::ends_sentence;
-use regex::{Captures, Regex};
+use regex::Regex;
 use std::sync::LazyLock;
 
 /// How much of the notes is read.
@@ -32,7 +32,6 @@ static MARKUP: LazyLock<[(Regex, &str); 7]> = LazyLock::new(|| {
     ]
     .map(|(pattern, replacement)| (compiled(pattern), replacement))
 });
-static ENTITY: LazyLock<Regex> = LazyLock::new(|| compiled("&(#?[a-zA-Z0-9]{2,8});"));
 
 fn compiled(pattern: &str) -> Regex {
     Regex::new(pattern).expect("the patterns are tested")
@@ -47,11 +46,7 @@ pub(super) fn blurb(notes: &str, name: &str) -> String {
         for (pattern, replacement) in &*MARKUP {
             text = pattern.replace_all(&text, *replacement).into_owned();
         }
-        text = ENTITY
-            .replace_all(&text, |found: &Captures<'_>| {
-                entity_char(&found[1]).map_or_else(|| found[0].to_owned(), String::from)
-            })
-            .into_owned();
+        text = html_escape::decode_html_entities(&text).into_owned();
     }
 
     let mut rows = text
@@ -67,28 +62,6 @@ pub(super) fn blurb(notes: &str, name: &str) -> String {
         &Vec::from_iter(row.split_whitespace()).join(" "),
         BLURB_CHARS_MAX,
     )
-}
-
-/// The character that an HTML entity stands for.
-fn entity_char(entity: &str) -> Option<char> {
-    Some(match entity {
-        "amp" => '&',
-        "lt" => '<',
-        "gt" => '>',
-        "nbsp" => ' ',
-        "quot" | "ldquo" | "rdquo" => '"',
-        "apos" | "lsquo" | "rsquo" => '\'',
-        "mdash" | "ndash" => '–',
-        "hellip" => '…',
-        _ => {
-            let number = entity.strip_prefix('#')?;
-            let code = match number.strip_prefix(['x', 'X']) {
-                Some(hex) => u32::from_str_radix(hex, 16),
-                None => number.parse(),
-            };
-            char::from_u32(code.ok()?).filter(|c| !c.is_control())?
-        }
-    })
 }
 
 #[cfg(test)]

@@ -62,7 +62,7 @@ fn add_file(
     if bytes.len() > BYTES_MAX {
         return Err(vec!["it is too large: the limit is 1 MiB".to_owned()]);
     }
-    let text = String::from_utf8(bytes)
-        .map_err(|_| vec!["it is not UTF-8 text: save it as UTF-8".to_owned()])?;
+    let text =
+        parlor_model::files::encoding::decode(&bytes).map_err(|error| vec![error.to_string()])?;
     help.add(&text)
 }

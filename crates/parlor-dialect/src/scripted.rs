@@ -8,7 +8,7 @@ use parlor_world::DialectSpec;
 
 pub(crate) fn grammar(spec: &DialectSpec) -> Result<Grammar, InvalidGrammar> {
     let fault = match (spec.text(), &spec.rules) {
-        (Some(Ok(text)), None) => return Grammar::parse(text),
+        (Some(Ok(text)), None) => return Grammar::parse(&text),
         (None, Some(rules)) => return Grammar::from_rules(rules),
         (Some(Err(fault)), None) => fault,
         (Some(_), Some(_)) => "a grammar has either 'file' or 'rules', not both".to_owned(),
@@ -57,7 +57,7 @@ fn file_of<'a>(
 /// A dialect of kind `template`, without the topics of its world.
 pub(crate) fn templates(spec: &DialectSpec) -> Result<Templates, String> {
     let templates = match (spec.text(), &spec.rules) {
-        (Some(text), None) => Templates::parse(text?),
+        (Some(text), None) => Templates::parse(&text?),
         (None, Some(rules)) => Templates::from_rules(rules),
         (Some(_), Some(_)) => return Err("it has either 'file' or 'rules', not both".to_owned()),
         (None, None) => {

@@ -87,13 +87,7 @@ fn serve_file(name: &str) -> Response {
     let Some(bytes) = FILES.get(name) else {
         return StatusCode::NOT_FOUND.into_response();
     };
-    let content_type = match name.rsplit('.').next() {
-        Some("html") => "text/html",
-        Some("css") => "text/css",
-        Some("js") => "text/javascript",
-        Some("png") => "image/png",
-        _ => "application/octet-stream",
-    };
+    let content_type = crate::web::content_type(name);
     ([(header::CONTENT_TYPE, content_type)], bytes.clone()).into_response()
 }
 

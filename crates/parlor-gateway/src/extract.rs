@@ -127,19 +127,6 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Query<T> {
     }
 }
 
-/// Like [`Query`], but ignores unknown fields. It is for routes that earlier releases served with any query.
-pub(crate) struct LenientQuery<T>(pub(crate) T);
-
-impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for LenientQuery<T> {
-    type Rejection = Problem;
-
-    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Self::Rejection> {
-        let query = axum::extract::Query::<T>::try_from_uri(&parts.uri)
-            .map_err(|error| invalid_query(&error))?;
-        Ok(Self(query.0))
-    }
-}
-
 fn invalid_query(error: &QueryRejection) -> Problem {
     let text = error.body_text();
     let reason = text

@@ -17,6 +17,7 @@ use axum::http::{HeaderValue, StatusCode, header};
 use frame::FrameBatch;
 use metrics::gauge;
 use parlor_ports::PortError;
+use parlor_ports::backoff::Backoff;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::Changes;
 use parlor_services::worlds::Worlds;
@@ -35,9 +36,6 @@ const POLL: Duration = Duration::from_millis(100);
 /// The pause after a batch. It doesn't delay an isolated change, and keeps the number of wake-ups (batches times
 /// readers) low under load.
 const BATCH_PAUSE: Duration = Duration::from_millis(5);
-/// Pause after a failure of the store; doubles up to [`RETRY_MAX`].
-const RETRY_MIN: Duration = Duration::from_millis(100);
-const RETRY_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) struct LiveView {
     store: Arc<dyn Changes>,
@@ -78,14 +76,15 @@ impl LiveView {
     /// Broadcasts changes from now on, until nobody is listening.
     async fn follow(&self) {
         let mut commits = self.store.commits();
-        let mut retry = Retry::default();
+        // There is one only while the store fails.
+        let mut backoff: Option<Backoff> = None;
         let mut cursor: Option<Cursor> = None;
         while *self.reader_count.borrow() > 0 {
             // Mark the commits so far as seen, so that only a later one ends the wait below.
             commits.borrow_and_update();
             match self.broadcast_batch(cursor).await {
                 Ok((batch_end, change_count)) => {
-                    retry.succeeded();
+                    backoff = None;
                     cursor = Some(batch_end);
                     // After a full batch, more changes are probably waiting.
                     if change_count == BATCH_MAX as usize {
@@ -96,10 +95,10 @@ impl LiveView {
                     }
                 }
                 Err(error) => {
-                    if !retry.is_failing() {
+                    if backoff.is_none() {
                         tracing::warn!(%error, "live events are waiting for the store");
                     }
-                    retry.back_off().await;
+                    tokio::time::sleep(backoff.get_or_insert_default().next_wait()).await;
                 }
             }
 
@@ -172,29 +171,5 @@ impl Drop for ReaderSlot {
     fn drop(&mut self) {
         self.0.reader_count.send_modify(|count| *count -= 1);
         gauge!(LIVE_READERS).decrement(1);
-    }
-}
-
-/// Backs off for longer after each failure.
-#[derive(Debug, Default)]
-struct Retry {
-    pause: Option<Duration>,
-}
-
-impl Retry {
-    fn is_failing(&self) -> bool {
-        self.pause.is_some()
-    }
-
-    fn succeeded(&mut self) {
-        self.pause = None;
-    }
-
-    async fn back_off(&mut self) {
-        let pause = self
-            .pause
-            .map_or(RETRY_MIN, |pause| (pause * 2).min(RETRY_MAX));
-        self.pause = Some(pause);
-        tokio::time::sleep(pause).await;
     }
 }

@@ -78,7 +78,7 @@ impl<S: Send + Sync> FromRequestParts<S> for Sender {
         let is_proxied = has_proxy_header(&parts.headers)
             || parts.version <= Version::HTTP_10
             || has_public_name
-            || (is_peer_loopback && !host_names(parts).all(is_local));
+            || (is_peer_loopback && !host_names(parts).all(|host| is_local(&host)));
 
         Ok(if is_proxied {
             Self::Proxy
@@ -162,22 +162,26 @@ fn is_from_foreign_page(parts: &Parts) -> bool {
 }
 
 /// The host names in a request: the one the caller used, and those of the page that made the call.
-fn host_names(parts: &Parts) -> impl Iterator<Item = &str> {
+fn host_names(parts: &Parts) -> impl Iterator<Item = String> {
     let page_authorities = ["origin", "referer"]
         .into_iter()
         .filter_map(|name| header_or_placeholder(&parts.headers, name))
-        .map(|address| {
-            // An address without a scheme, such as the origin `null`, becomes "?", which matches no host.
-            let after_scheme = address.split_once("://").map_or("?", |(_, rest)| rest);
-            after_scheme.split('/').next().unwrap_or_default()
-        });
+        // An address without a host, such as the origin `null`, becomes "?", which matches no host.
+        .map(|address| authority_of(address).unwrap_or_else(|| "?".to_owned()));
     parts
         .uri
         .host()
         .into_iter()
         .chain(header_or_placeholder(&parts.headers, "host"))
+        .map(str::to_owned)
         .chain(page_authorities)
-        .map(host_of)
+        .map(|authority| host_of(&authority).to_owned())
+}
+
+/// The `host:port` of a page's address, as a browser would write it into the header `Host`.
+pub(crate) fn authority_of(address: &str) -> Option<String> {
+    let url = url::Url::parse(address).ok()?;
+    url.has_host().then(|| url.authority().to_owned())
 }
 
 /// A header's value. One that is not ASCII becomes "?", which matches no host, so that it doesn't count as absent.
@@ -214,8 +218,8 @@ pub(crate) fn is_own_page(headers: &HeaderMap, allowed_hosts: &[String]) -> bool
         return !matches!(site, Some("cross-site" | "same-site"));
     };
 
-    let authority = origin.split_once("://").map_or("", |(_, rest)| rest);
-    Some(authority) == header_or_placeholder(headers, "host")
+    let authority = authority_of(origin).unwrap_or_default();
+    Some(authority.as_str()) == header_or_placeholder(headers, "host")
         || allowed_hosts
             .iter()
             .any(|host| authority.eq_ignore_ascii_case(host))

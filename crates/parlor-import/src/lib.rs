@@ -14,8 +14,3 @@ pub mod graphml_writer;
 pub mod markup;
 pub mod pictures;
 pub mod transcript;
-
-/// Returns a note for the user that a file was read in an encoding other than UTF-8.
-pub fn encoding_note(name: &str) -> String {
-    format!("it is not UTF-8 and was read as {name}")
-}

@@ -323,7 +323,7 @@ impl ProviderKeys {
 /// Reads a file, up to just over the maximum length of a key in UTF-16, with a byte order mark and a line end.
 fn read_key_file(path: &str) -> std::io::Result<String> {
     let file = std::fs::File::open(path)?;
-    parlor_model::files::encoding::read_secret(file.take(2 * (KEY_BYTES_MAX as u64 + 4)))
+    parlor_model::files::encoding::read(file.take(2 * (KEY_BYTES_MAX as u64 + 4)))
 }
 
 #[cfg(test)]

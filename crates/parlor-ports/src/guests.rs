@@ -25,8 +25,9 @@ pub enum GuestSpending {
 #[async_trait]
 #[delegable]
 pub trait Guests: Send + Sync {
-    /// True if the store was created by a version that did not support guests.
-    async fn predates_guests(&self) -> PortResult<bool>;
+    /// True if the store keeps guests out of the bundled worlds until the operator admits them. The migration that
+    /// brought guests has stored this choice for the stores that existed then.
+    async fn keeps_guests_out(&self) -> PortResult<bool>;
 
     /// Creates a guest's account. Returns false and does nothing if there are already `guests_max` with a limit.
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool>;

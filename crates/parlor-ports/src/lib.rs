@@ -18,6 +18,7 @@
 
 pub mod accounts;
 pub mod archive;
+pub mod backoff;
 pub mod batcher;
 pub mod belongings;
 pub mod bus;

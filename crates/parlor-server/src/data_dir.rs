@@ -22,8 +22,6 @@ pub(crate) const OPENED_WORLDS_FILE: &str = "opened-worlds.json";
 pub(crate) const OWN_LIFE_FILE: &str = "own-life.json";
 /// The files that hold what was set on the page, and no key. A backup has them as they are.
 pub(crate) const PAGE_SETTINGS_FILES: [&str; 3] = [LIMITS_FILE, OPENED_WORLDS_FILE, OWN_LIFE_FILE];
-/// Name prefixes by which the files that Parlor keeps in the data directory are recognised.
-const OWN_FILE_PREFIXES: [&str; 3] = ["parlor.db", LOCK_FILE, "signing-key.pem"];
 
 /// Creates the directory if it is missing. An existing one keeps the permissions it was given, with a warning if
 /// they let others in.
@@ -34,7 +32,6 @@ pub fn make(dir: &Path) -> anyhow::Result<()> {
         return private::create_dir(dir).with_context(context);
     }
 
-    make_private_if_old(dir);
     if let Some(OpenDirectory { mode, is_shared }) =
         private::open_directory(dir).with_context(context)?
     {
@@ -72,13 +69,6 @@ pub(crate) fn replace_file(path: &Path, text: &str) -> io::Result<()> {
         let _ = fs::remove_file(&temporary);
     }
     replaced
-}
-
-/// Makes a directory private if an earlier version created it, where that is possible.
-pub(crate) fn make_private_if_old(dir: &Path) {
-    if private::restrict_old_directory(dir, &OWN_FILE_PREFIXES) {
-        tracing::info!(dir = %dir.display(), "made the data directory private");
-    }
 }
 
 #[cfg(test)]

@@ -11,7 +11,6 @@ use parlor_world_files::bundled;
 use parlor_world_files::topics::feed::{TOPICS_MAX, tidy, topics_of};
 use parlor_world_files::topics::{MODEL, is_url};
 use serde_json::{Value, json};
-use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -150,15 +149,15 @@ impl NamedSource {
         Ok(topics)
     }
 
-    /// Reads the source as a file. One that is not on disk may be among those that come with the program.
+    /// Reads the source as a file. A plain name is that of a bundled file, because loading a world gives the others
+    /// their directory.
     async fn read_file(&self) -> anyhow::Result<Vec<u8>> {
-        let bytes = match tokio::fs::read(&self.source).await {
-            Err(error) if error.kind() == ErrorKind::NotFound => bundled::text(&self.source)
-                .map(|text| text.as_bytes().to_vec())
-                .ok_or(error),
-            read => read,
-        };
-        let bytes = bytes.with_context(|| format!("'{}' can't be read", self.source))?;
+        if let Some(text) = bundled::text(&self.source) {
+            return Ok(text.into());
+        }
+        let bytes = tokio::fs::read(&self.source)
+            .await
+            .with_context(|| format!("'{}' can't be read", self.source))?;
         if bytes.len() > BYTES_MAX {
             bail!("'{}' is larger than 4 MiB", self.source);
         }

@@ -61,16 +61,15 @@ pub fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
     if markov::is_model(bytes) {
         return Ok(TryKind::Markov);
     }
-    let text = std::str::from_utf8(bytes).unwrap_or_default();
-    if template::looks_like_templates(text) {
+    let text = parlor_model::files::encoding::skim(bytes);
+    if template::looks_like_templates(&text) {
         return Ok(TryKind::Template);
     }
     // The first 64 KiB are enough to recognise a chat export.
     if parlor_import::chat::detect(bytes.get(..64 << 10).unwrap_or(bytes)).is_ok() {
         return Ok(TryKind::Replay);
     }
-    let start = text.trim_start_matches('\u{feff}').trim_start();
-    if start.starts_with('{') {
+    if text.trim_start().starts_with('{') {
         return Ok(TryKind::Grammar);
     }
     bail!("the kind of this dialect file can't be recognised: name its kind with --kind")

@@ -55,7 +55,7 @@ pub(crate) fn plain_options(text: &str) -> PortResult<PgConnectOptions> {
         .iter()
         .filter_map(|name| url.take_parameter(name))
         .last()
-        .map(|file| percent_decoded(file).unwrap_or_else(|_| file.to_owned()))
+        .map(percent_decoded)
         .or_else(|| std::env::var("PGSSLROOTCERT").ok());
 
     let connect: PgConnectOptions = url.to_string().parse().map_err(|error| {
@@ -76,7 +76,7 @@ pub(crate) fn plain_options(text: &str) -> PortResult<PgConnectOptions> {
 /// Removes the parameters that the driver doesn't know, and fails for one that may ask for a secure connection.
 fn remove_unknown_parameters(url: &mut ServerUrl<'_>) -> PortResult<()> {
     let is_obeyed = |name: &str| {
-        let name = percent_decoded(name).unwrap_or_default();
+        let name = percent_decoded(name);
         OBEYED.contains(&&*name)
             || ROOT_CERTIFICATE.contains(&&*name)
             || name.starts_with("options[")
@@ -117,7 +117,7 @@ fn verifying_against(connect: PgConnectOptions, file: &str) -> PgConnectOptions 
     // connection.
     match std::fs::read(file) {
         Ok(pem) if encoding::has_bom(&pem) => {
-            connect.ssl_root_cert_from_pem(encoding::without_bom(pem))
+            connect.ssl_root_cert_from_pem(encoding::skim(&pem).as_bytes().to_vec())
         }
         _ => connect.ssl_root_cert(file),
     }

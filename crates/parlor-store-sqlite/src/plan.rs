@@ -63,7 +63,7 @@ fn the_guard_and_its_effects_touch_one_row() {
 fn a_budget_is_read_by_its_primary_key() {
     assert_indexed(
         shared("core::usage::SPENT"),
-        "PRIMARY KEY (world=? AND day=?)",
+        "PRIMARY KEY (world=? AND part=? AND day=?)",
     );
 }
 

@@ -1,7 +1,7 @@
 //! Executes all runs of a study, several at a time.
 
 use futures::{StreamExt, stream};
-use parlor_console::bar::{DRAWN_EVERY, ProgressBar};
+use parlor_console::bar::progress_bar;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion, Respondents};
 use parlor_experiments::{Experiment, FinishedRun, Study};
 use std::sync::Arc;
@@ -65,7 +65,7 @@ pub(super) async fn all(
     let measurement_count = Arc::new(AtomicU64::new(0));
     let planned =
         study.plans().map(Experiment::measurements).sum::<u64>() * u64::from(study.repeats);
-    let bar = ProgressBar::new("measurements", 0..planned, options.has_bar);
+    let bar = progress_bar("measurements", 0..planned, options.has_bar);
 
     let start_run = |number: u32| {
         let (condition, repeat) = condition_and_repeat(study, number);
@@ -85,7 +85,7 @@ pub(super) async fn all(
     let mut runs = stream::iter(numbers)
         .map(start_run)
         .buffered(options.threads);
-    let mut ticks = tokio::time::interval(DRAWN_EVERY);
+    let mut ticks = tokio::time::interval(std::time::Duration::from_millis(100));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
 
     // Redraw the progress bar while waiting for the next run.
@@ -93,7 +93,7 @@ pub(super) async fn all(
         let next = tokio::select! {
             next = runs.next() => next,
             _ = ticks.tick() => {
-                bar.draw(measurement_count.load(Ordering::Relaxed));
+                bar.set_position(measurement_count.load(Ordering::Relaxed));
                 continue;
             }
         };

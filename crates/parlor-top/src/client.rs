@@ -8,7 +8,7 @@ use super::data::{
 use super::panes::Tab;
 use anyhow::{Context, bail};
 use futures::StreamExt;
-use parlor_console::sse::{SseEvent, SseParser};
+use parlor_console::sse::{self, SseEvent};
 use parlor_model::text::server_url::redact;
 use reqwest::{Client, Response, Url};
 use serde::de::DeserializeOwned;
@@ -393,17 +393,14 @@ async fn forward_events(
     stream: Response,
     updates: &mpsc::Sender<ServerUpdate>,
 ) -> RequestResult<()> {
-    let mut bytes = stream.bytes_stream();
-    let mut parser = SseParser::default();
-    while let Some(chunk) = bytes.next().await {
-        let events = parser.feed(&chunk.map_err(unavailable_error)?);
-        for event in events.map_err(|error| RequestError::Unavailable(error.to_string()))? {
-            if let Some(update) = update_of(id, &event) {
-                let is_over = matches!(update, ServerUpdate::Ended(_));
-                send(updates, update).await?;
-                if is_over {
-                    return Ok(());
-                }
+    let mut events = sse::events(stream);
+    while let Some(event) = events.next().await {
+        let event = event.map_err(|error| RequestError::Unavailable(error.to_string()))?;
+        if let Some(update) = update_of(id, &event) {
+            let is_over = matches!(update, ServerUpdate::Ended(_));
+            send(updates, update).await?;
+            if is_over {
+                return Ok(());
             }
         }
     }

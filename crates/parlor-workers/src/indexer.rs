@@ -6,9 +6,9 @@
 
 use parlor_model::Clock;
 use parlor_ports::PortResult;
+use parlor_ports::backoff::Backoff;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::LineLogStore;
-use parlor_runtime::retry::Backoff;
 use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -26,13 +26,13 @@ const PAUSE_MAX: Duration = Duration::from_secs(1);
 
 /// Indexes batch after batch until cancelled, and backs off after an error.
 pub async fn run(store: Arc<dyn LineLogStore>, clock: Arc<dyn Clock>, cancel: CancellationToken) {
-    let mut backoff = Backoff::new(uuid::Uuid::nil());
+    let mut backoff = Backoff::default();
     let mut previous_change = Cursor::START;
     loop {
         let started = Instant::now();
         let pause = match index_batch(&*store, &*clock).await {
             Ok((indexed, latest_change)) => {
-                backoff = Backoff::new(uuid::Uuid::nil());
+                backoff = Backoff::default();
                 let is_busy = latest_change != previous_change;
                 previous_change = latest_change;
                 pause_after_batch(indexed, started.elapsed(), is_busy)

@@ -2,8 +2,8 @@
 //! conversation whenever none is going on.
 
 use parlor_model::{ConversationStatus, Slug};
+use parlor_ports::backoff::Backoff;
 use parlor_ports::store::{ConversationFilter, Store};
-use parlor_runtime::retry::Backoff;
 use parlor_services::director::{Director, DirectorError, StartRequest};
 use parlor_services::worlds::Worlds;
 use std::sync::Arc;
@@ -30,12 +30,12 @@ pub struct JobsRole {
 impl JobsRole {
     /// Runs until cancelled, or until the one conversation is under way.
     pub async fn run(self, cancel: CancellationToken) {
-        let mut backoff = Backoff::new((self.keys)());
+        let mut backoff = Backoff::default();
         loop {
             let pause = match self.ensure_activity().await {
                 Ok(()) if !self.runs_forever => return,
                 Ok(()) => {
-                    backoff = Backoff::new((self.keys)());
+                    backoff = Backoff::default();
                     POLL_EVERY
                 }
                 Err(error) => {

@@ -8,6 +8,7 @@ use anyhow::{Context, bail};
 use parlor_cards::limits::{JSON_BYTES_MAX, PICTURE_BYTES_MAX};
 use parlor_import::archives::{has_more_files_than, read_declared, unpacked_upload_bytes_max};
 use parlor_model::Slug;
+use parlor_model::files::encoding;
 use parlor_model::text::byte_size;
 use parlor_ports::catalogue::CATALOGUE_MAX;
 use parlor_services::world_editor::PACKED_WORLD_BYTES_MAX;
@@ -195,8 +196,9 @@ impl WorldBundle {
     fn finish(mut self, world_file: Option<Vec<u8>>) -> anyhow::Result<Self> {
         let text =
             world_file.with_context(|| format!("it is not a packed world: it has no '{WORLD}'"))?;
-        self.text =
-            String::from_utf8(text).with_context(|| format!("'{WORLD}' is not UTF-8 text"))?;
+        self.text = encoding::decode(&text)
+            .with_context(|| format!("'{WORLD}'"))?
+            .into_owned();
         for (slug, character) in &self.catalogue {
             if character.card.is_empty() {
                 bail!("'{CATALOGUE}{slug}{PICTURE}' is a picture without a card");

@@ -136,7 +136,7 @@ fn estimate_memory(document: &Value, pointer: &str, bytes: &[u8]) -> anyhow::Res
             if estimate <= MEMORY_BYTES_MAX
                 && let Ok(decoded) = encoding::decode(bytes)
             {
-                check_rules(decoded.text.trim_start())?;
+                check_rules(decoded.trim_start())?;
             }
             Ok(estimate)
         }

@@ -6,6 +6,7 @@
 pub mod bundle;
 pub mod bundled;
 pub mod confinement;
+pub mod conversion;
 pub mod footprint;
 pub mod identity;
 pub mod located;
@@ -281,9 +282,8 @@ fn parse_with(
 
 /// Finds and checks a world's topics file. Returns its name and contents if it is one of the world's own files.
 ///
-/// The file is looked for beside the world file, then in the working directory, where earlier releases looked, and then
-/// among the bundled files. One that is found in the last two ways belongs to the server, unless the world is bundled
-/// too.
+/// A relative path is looked for beside the world file, and then among the bundled files. A file with an absolute path
+/// belongs to the server, and so does a bundled one, unless the world is bundled too.
 fn find_topics(
     source: &WorldSource,
     world: &mut World,
@@ -305,7 +305,7 @@ fn find_topics(
             }
             (bytes, !Path::new(&file).is_absolute())
         }
-        _ if Path::new(&file).is_file() => {
+        _ if Path::new(&file).is_absolute() => {
             let bytes =
                 read_bytes(Path::new(&file)).map_err(|error| problem(format!("{error:#}")))?;
             (bytes, false)
@@ -370,11 +370,11 @@ pub fn read_inside(dir: &Path, file: &str) -> Result<Vec<u8>, String> {
     read_bytes(&path).map_err(|e| format!("{e:#}"))
 }
 
-/// Reads a text file in any encoding.
+/// Reads a text file.
 pub fn read_text(path: &Path) -> anyhow::Result<String> {
     let bytes = read_bytes(path)?;
     let decoded = encoding::decode(&bytes).with_context(|| format!("'{}'", path.display()))?;
-    Ok(decoded.text.into_owned())
+    Ok(decoded.into_owned())
 }
 
 pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {

@@ -333,14 +333,10 @@ impl DialectSpec {
     /// Its file as text; `None` without a file.
     ///
     /// # Errors
-    /// Fails if the file is not UTF-8, with a sentence that says where.
-    pub fn text(&self) -> Option<Result<&str, String>> {
-        let bytes = self.source.as_deref()?;
-        Some(std::str::from_utf8(bytes).map_err(|error| {
-            let before = &bytes[..error.valid_up_to()];
-            let line = 1 + before.iter().filter(|byte| **byte == b'\n').count();
-            format!("its file is not UTF-8 text (line {line}): save it as UTF-8")
-        }))
+    /// Fails if the file is not text, with a sentence that says where.
+    pub fn text(&self) -> Option<Result<std::borrow::Cow<'_, str>, String>> {
+        let text = parlor_model::files::encoding::decode(self.source.as_deref()?);
+        Some(text.map_err(|error| format!("in its file, {error}")))
     }
 }
 

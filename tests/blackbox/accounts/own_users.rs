@@ -93,6 +93,7 @@ print(json.dumps({"keys": [jwt.algorithms.RSAAlgorithm.to_jwk(key.public_key(), 
 "#;
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn renewed_tokens_in_each_issuers_format_keep_the_sign_in_and_the_name() {
     let cognito =
         json!({"client_id": "game", "token_use": "access", "origin_jti": "1", "auth_time": 1});
@@ -143,6 +144,7 @@ async fn renewed_tokens_in_each_issuers_format_keep_the_sign_in_and_the_name() {
 }
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn a_changed_address_of_the_issuer_is_noticed_and_can_be_relinked() {
     let keys = Arc::new(Mutex::new(Value::Null));
     let shown = keys.clone();
@@ -284,6 +286,7 @@ async fn a_backend_signs_its_users_in_and_each_has_a_budget() {
 }
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn neither_an_issuer_nor_a_backend_signs_in_a_suspended_person() {
     let keys = Arc::new(Mutex::new(Value::Null));
     let shown = keys.clone();

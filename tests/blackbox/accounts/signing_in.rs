@@ -30,6 +30,7 @@ fn text(value: &Value) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs other programs: make test-all"]
 async fn a_newcomer_signs_up_and_in_with_curl() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut server = scratch.up(&[]).await;

@@ -38,6 +38,7 @@ print(len(anew.answer.versions), read_memory.sync("tony-stark", client=ann).told
 "#;
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn a_generated_python_client_talks() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let dir = chat.scratch.dir();

@@ -104,6 +104,7 @@ async fn read_slowly(mut response: Response, is_rush_over: &AtomicBool) -> Vec<u
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn a_download_ends_when_its_reader_stalls() {
     let dir = tempfile::tempdir().unwrap();
     let (server, api) = up(dir.path(), "").await;

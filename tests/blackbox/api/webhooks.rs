@@ -106,6 +106,7 @@ async fn is_told(setting: Setting) {
 }
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn a_webhook_receives_every_event_after_failures_and_a_crash() {
     is_told(Setting::Embedded).await;
 }

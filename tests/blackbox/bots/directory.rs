@@ -346,6 +346,7 @@ async fn said_so(api: &Api, world: &str, start: &str) -> Vec<(String, String)> {
 }
 
 #[tokio::test]
+#[ignore = "needs other programs: make test-all"]
 async fn the_example_bots_talk_over_http_and_websocket() {
     let scratch = Scratch::of_bots(Setting::Embedded, "").await;
     let world = scratch.world.name.clone();

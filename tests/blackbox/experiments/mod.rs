@@ -81,6 +81,7 @@ print("as networkx says")
 "#;
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn networkx_finds_the_same_scale_depth_and_breadth() {
     let dir = tempfile::tempdir().unwrap();
     let file = r#"
@@ -132,6 +133,7 @@ print("the same")
 "#;
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn parquet_and_csv_results_have_the_same_data() {
     let dir = tempfile::tempdir().unwrap();
     let results = example(dir.path(), "--format=csv,parquet").await;
@@ -139,6 +141,7 @@ async fn parquet_and_csv_results_have_the_same_data() {
 }
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn the_page_shows_how_to_read_graphs() {
     let page = fs::read_to_string(root().join("docs/study/experiments.md")).unwrap();
     let mut blocks = page.split("```python\n").skip(1);

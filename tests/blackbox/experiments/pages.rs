@@ -54,6 +54,7 @@ fn entries<'s>(summary: &'s Value, list: &str) -> impl Iterator<Item = &'s Value
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn the_example_reproduces_the_table_on_corrections() {
     let summary = summary_of("correction.toml").await;
     let rows = entries(&summary, "posts")
@@ -81,6 +82,7 @@ async fn the_example_reproduces_the_table_on_corrections() {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn the_examples_reproduce_the_figures_on_behaviour() {
     let page = page();
     let summary = summary_of("thresholds.toml").await;
@@ -155,6 +157,7 @@ for (which, post), row in table.iterrows():
 "#;
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn the_notebook_reproduces_the_table_on_true_and_false_news() {
     let dir = tempfile::tempdir().unwrap();
     for file in ["true-and-false.toml", "true-and-false.ipynb"] {
@@ -190,6 +193,7 @@ except parlor.ExperimentError as error:
 "#;
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn python_reads_the_texts_in_tables_unchanged() {
     let dir = tempfile::tempdir().unwrap();
     let example = fs::read_to_string(root().join("examples/experiments/correction.toml")).unwrap();

@@ -81,6 +81,7 @@ fn commands(text: &str) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "needs other programs: make test-all"]
 async fn every_code_block_works_the_same_in_each_shell_and_stops_only_what_it_started() {
     let try_out = |(name, boxes): (String, Vec<CodeBox>)| async move {
         let boxes: Vec<_> = boxes

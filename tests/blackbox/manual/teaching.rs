@@ -206,6 +206,7 @@ async fn a_check_gives_a_hint_and_a_board_shows_names_as_text() {
 }
 
 #[tokio::test]
+#[ignore = "needs other programs: make test-all"]
 async fn the_next_lesson_stops_what_a_killed_one_left_running() {
     let student = Reader::sit_down();
     let mut shell = student.terminal(ShellProgram::Bash).await;

@@ -224,6 +224,7 @@ impl PageReader {
 }
 
 #[tokio::test]
+#[ignore = "needs other programs: make test-all"]
 async fn each_worlds_banner_and_page_work_in_one_process() {
     for world in WORLDS {
         let page = page_of(world);

@@ -15,7 +15,7 @@ use std::sync::Arc;
 const FACT: &str = "Peanuts mean hives.";
 const QUESTION: &str = "Which food is off limits?";
 const BENS_FACT: &str = "Peanuts come from Zorblia.";
-const SETTINGS: &str = "memory_tokens_max = 300\nlog = \"warn,parlor_workers=info\"";
+const SETTINGS: &str = "memory_tokens_max = 300\nlog = \"warn,parlor_memory=info\"";
 const FILLERS: usize = 20;
 
 #[derive(Default)]
@@ -115,6 +115,7 @@ async fn tell_and_bury(chat: &ModelChat, who: &Signed) -> (String, String) {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn a_line_is_found_by_its_meaning_for_its_owner_until_it_is_deleted() {
     let model = SharedModel::default();
     let url = serve(model.clone()).await;

@@ -87,6 +87,7 @@ async fn an_abandoned_or_failed_call_is_charged() {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn the_reservation_of_a_killed_process_lapses() {
     let mut chat = ModelChat::start(Setting::Embedded, TINY, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;

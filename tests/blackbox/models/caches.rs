@@ -185,6 +185,7 @@ async fn share_with_a_long_past(size: &str, context: fn(String) -> String) -> us
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn three_quarters_of_the_prompts_stay_cached_with_recall_from_a_long_past() {
     let share = share_with_a_long_past("32,768 tokens", |world| {
         world + "\n[llm]\ncontext_tokens_max = 32768\ntokens_per_day_max = 100000000\n"
@@ -195,6 +196,7 @@ async fn three_quarters_of_the_prompts_stay_cached_with_recall_from_a_long_past(
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn over_half_of_the_prompts_stay_cached_at_the_default_size_with_a_long_past() {
     let share = share_with_a_long_past("the default size", |world| world).await;
     // The aim is 65%, which would take space from the lines that a question recalls.

@@ -551,6 +551,7 @@ fn list_with_private_authority(directory: &Path) -> u16 {
 }
 
 #[tokio::test]
+#[ignore = "needs other programs: make test-all"]
 async fn a_private_certificate_authority_is_trusted_once_it_is_configured() {
     let directory = tempfile::tempdir().unwrap();
     let port = list_with_private_authority(directory.path());

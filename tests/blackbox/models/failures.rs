@@ -104,6 +104,7 @@ fn moody() -> Script {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow: make test-all"]
 async fn all_lines_are_finished_despite_a_failing_model() {
     // Only the provider is to make a call fail. The wait for the processor counts against a call's time too, so
     // the timeout is several times what a slow machine needs for all of them.
@@ -202,6 +203,7 @@ async fn a_killed_server_loses_no_call_in_flight_and_keeps_to_the_budget() {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn a_spent_budget_lets_the_line_wait_until_it_is_raised() {
     let settings = "llm_timeout = \"5s\"";
     let llm = "on_failure = \"wait\"\ncalls_per_day_max = 3";

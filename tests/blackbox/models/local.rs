@@ -268,6 +268,7 @@ async fn a_long_talk_is_read_again_once_for_each_dropped_block() {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn an_answer_gets_the_slow_summary_that_it_would_queue_behind() {
     let local = LocalModel::start("companions", &[("PARLOR_LLM_CONTEXT_TOKENS_MAX", "3072")]).await;
     let talk = local.begin(&["ines-okafor"]).await;
@@ -309,6 +310,7 @@ async fn an_answer_gets_the_slow_summary_that_it_would_queue_behind() {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn nobody_goes_on_after_an_answer_that_took_over_twenty_seconds() {
     let local = LocalModel::start("friends", &[]).await;
     local

@@ -136,27 +136,28 @@ async fn an_old_line_comes_back_with_its_answer_when_somebody_uses_its_words() {
 
 #[tokio::test]
 async fn a_drawn_topic_is_a_suggestion_and_a_given_one_is_not() {
-    let provider = FakeProvider::start().await;
-    provider.reply_counting("That is remark {} of mine.");
-    let dir = tempfile::tempdir().unwrap();
-    let server = up(
-        dir.path(),
-        "friends",
-        &provider,
-        &["--no-start", "--pace=0"],
-    )
-    .await;
-    let api = server.api().await;
-
     for (topic, wanted) in [
         (Value::Null, "If nothing is pending, you might talk about: "),
         (json!("the lamp"), "What it is about: the lamp"),
     ] {
-        let before = provider.requests().len();
+        // Each has a server of its own, because an aside may be asked for after its conversation has ended.
+        let provider = FakeProvider::start().await;
+        provider.reply_counting("That is remark {} of mine.");
+        let dir = tempfile::tempdir().unwrap();
+        let server = up(
+            dir.path(),
+            "friends",
+            &provider,
+            &["--no-start", "--pace=0"],
+        )
+        .await;
+        let api = server.api().await;
+
         let request = json!({ "from": "ross", "to": "rachel", "topic": topic });
         api.start("friends", &request).await;
         api.quiet("friends").await;
-        assert!(sent(&provider.requests()[before]).contains(wanted));
+        let prompt = sent(&provider.requests()[0]);
+        assert!(prompt.contains(wanted), "{prompt}");
     }
 }
 

@@ -96,6 +96,7 @@ fn choice(answer: Answer) -> Value {
 }
 
 #[tokio::test]
+#[ignore = "installs Python packages: make test-all"]
 async fn the_official_client_uses_tools_and_parses_answers_with_each_provider() {
     let python = tokio::task::spawn_blocking(|| python_with(&["openai==3.80.0"]));
     let python = python.await.unwrap();

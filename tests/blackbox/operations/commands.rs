@@ -197,6 +197,7 @@ async fn doctor_finds_what_is_missing_and_says_the_remedy() {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn doctor_reports_an_unreachable_broker_and_database() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut doctor = command(&scratch.dir());
@@ -275,6 +276,7 @@ async fn a_large_cast_is_split_among_workers_without_being_asked() {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn a_server_without_its_database_or_broker_ends_with_the_reason() {
     let scratch = Scratch::new(Setting::Embedded).await;
     for (flag, part) in [

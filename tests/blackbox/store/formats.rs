@@ -37,6 +37,7 @@
 //! From format 35 on nora has given up a bed in a tavern and rented another, and was then refused a third.
 //! From format 36 on oskar has joined in at Hogwarts, and his welcome is still to be said.
 //! From format 37 on pia has a separate story with a notebook of its own, and has had another chat forgotten.
+//! From format 38 on the budgets of the worlds are in one table with the others.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -226,6 +227,19 @@ async fn a_stored_refusal_is_marked_and_a_stored_condition_protects_its_line() {
     );
     let refusal = Api::send(api.request(Method::DELETE, &path).bearer_auth(&nora.token)).await;
     assert!(text(&refusal.expect(409)["detail"]).contains("rent_bed"));
+}
+
+#[tokio::test]
+async fn what_a_world_has_spent_still_counts_after_an_upgrade() {
+    let dir = unpacked("format-37");
+    let spend = "INSERT INTO llm_budgets SELECT id, unixepoch('2030-05-01') / 86400, 1234, 0 FROM worlds WHERE name = 'friends'";
+    let spent = "SELECT calls FROM llm_budget_parts WHERE (world, part, day) = ('friends', 'lines', '2030-05-01')";
+    let db = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
+    db.execute(spend, []).unwrap();
+
+    let _ = ended(parlor(&dir, "migrate")).await.well();
+
+    assert_eq!(db.query_row(spent, [], |row| row.get(0)), Ok(1234));
 }
 
 #[tokio::test]

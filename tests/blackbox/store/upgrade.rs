@@ -117,6 +117,17 @@ fn is_forgotten(table: &str, column: &str) -> bool {
     table == "generation_batches" && column.ends_with("_owner")
 }
 
+fn assert_kept(before: &Rows, mut after: Rows, version: usize) {
+    // A migration copies the rows of `llm_budgets` into this table.
+    const BUDGETS: &str = "llm_budget_parts";
+    if let (Some(earlier), Some(rows)) = (before.get(BUDGETS), after.get_mut(BUDGETS)) {
+        rows.retain(|row| earlier.contains(row));
+    }
+    for (table, rows) in before {
+        assert_eq!(&after[table], rows, "{table}, from {version} on");
+    }
+}
+
 /// The tables that have rows, so that the comparison means something.
 fn filled(rows: &Rows) -> usize {
     rows.values().filter(|rows| !rows.is_empty()).count()
@@ -239,9 +250,7 @@ async fn every_earlier_schema_keeps_its_rows_in_sqlite() {
         let after = sqlite_rows(&db, &columns);
         // What is still to be overwritten: a migration may add to it.
         before.remove("erasures");
-        for (table, rows) in &before {
-            assert_eq!(&after[table], rows, "{table}, from {version} on");
-        }
+        assert_kept(&before, after, version);
         if version == serves_from {
             serves(&full, &store).await;
         }
@@ -430,9 +439,7 @@ async fn every_earlier_schema_keeps_its_rows_in_postgres() {
             "{said}"
         );
         let after = postgres_rows(&mut db, &columns).await;
-        for (table, rows) in &before {
-            assert_eq!(&after[table], rows, "{table}, from {version} on");
-        }
+        assert_kept(&before, after, version);
         if version == serves_from {
             serves(&full, &old.url).await;
         }

@@ -225,7 +225,7 @@ async fn chats_are_listed_with_the_rooms_only_on_request_and_at_any_page_size() 
     all.reverse();
 
     assert_eq!(
-        ann.pages("/me/rooms?other=1", "id").await,
+        ann.pages("/me/rooms?limit=50", "id").await,
         json!([all[..2]])
     );
     for limit in 1..=5 {

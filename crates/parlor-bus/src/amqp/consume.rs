@@ -16,6 +16,7 @@ use lapin::options::{BasicConsumeOptions, BasicQosOptions};
 use lapin::types::FieldTable;
 use parking_lot::Mutex;
 use parlor_macros::outlined;
+use parlor_ports::backoff::Backoff;
 use parlor_ports::bus::{Delivery, DeliveryToken, Settler, SubscribeOptions, Subscription};
 use parlor_ports::{PortError, PortResult};
 use std::future::ready;
@@ -27,8 +28,6 @@ use tokio::time::timeout;
 
 /// Maximum number of consumers started concurrently.
 const STARTING_MAX: usize = 128;
-/// Initial backoff before retrying to consume.
-const PAUSE_MIN: Duration = Duration::from_millis(50);
 /// How many consecutive refusals are tolerated before a stall is reported: the queue may be being removed or recreated.
 const REFUSALS_MAX: u32 = 2;
 /// How long the broker may take to start the consumers before the subscription is reported as stalled.
@@ -165,14 +164,14 @@ impl AmqpSubscription {
     /// Retries consuming indefinitely, unless the broker closes the whole connection in response.
     async fn resume(&mut self) -> PortResult<()> {
         let core = Arc::clone(&self.settler.core);
-        let mut backoff = PAUSE_MIN;
+        let mut backoff = Backoff::default();
         loop {
             let connection = core.connection_within(None).await?;
             match self.start_consuming(Arc::clone(&connection)).await {
                 Err(_) if core.closing.is_cancelled() => return Err(fault::closed()),
                 Err(error) if error.is_retryable() || connection.is_connected() => {
                     tracing::debug!(bus = "amqp", %error, "can't consume yet");
-                    core.pause(&mut backoff).await;
+                    core.pause(backoff.next_wait()).await;
                 }
                 result => return result,
             }

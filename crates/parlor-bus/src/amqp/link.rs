@@ -10,8 +10,9 @@ use futures::StreamExt;
 use lapin::uri::AMQPUri;
 use lapin::{Connection, ConnectionProperties, Event};
 use parking_lot::Mutex;
+use parlor_model::Clock;
 use parlor_model::text::server_url::ServerUrl;
-use parlor_model::{Clock, Dice, Roll};
+use parlor_ports::backoff::Backoff;
 use parlor_ports::bus::Ownership;
 use parlor_ports::store::StoreIdentity;
 use parlor_ports::{PortError, PortResult};
@@ -25,9 +26,6 @@ use tokio_util::sync::CancellationToken;
 
 /// Heartbeat interval in seconds. A connection that is silent for twice as long counts as lost.
 const HEARTBEAT_S: u16 = 10;
-/// Initial and maximum reconnect backoff. The actual pause is a random fraction of the backoff.
-const BACKOFF_MIN: Duration = Duration::from_millis(50);
-const BACKOFF_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt to connect, and the first connection as a whole, may take.
 const CONNECT_MAX: Duration = Duration::from_secs(10);
 /// How long a call waits for a lost connection to come back before it fails.
@@ -49,7 +47,6 @@ pub(super) struct AmqpState {
     /// Serializes access to the dead letters, because a reader briefly holds them unacknowledged.
     pub(super) reading_dead_letters: tokio::sync::Mutex<()>,
     connection_state: watch::Sender<ConnectionState>,
-    jitter: Mutex<Roll>,
     epochs: AtomicU64,
 }
 
@@ -97,9 +94,6 @@ impl AmqpState {
             "{}://{}:{} (vhost {})",
             uri.scheme, authority.host, authority.port, uri.vhost
         );
-        // The time and the process id seed the jitter, so that processes don't reconnect in step.
-        let moment = clock.now().timestamp_micros().unsigned_abs();
-        let process = uuid::Uuid::from_u128(u128::from(std::process::id()));
         Ok(Self {
             address,
             clock,
@@ -109,7 +103,6 @@ impl AmqpState {
             stalled: StalledConsumers::default(),
             reading_dead_letters: tokio::sync::Mutex::new(()),
             connection_state: watch::Sender::new(ConnectionState::Down("not connected yet".into())),
-            jitter: Mutex::new(Dice::new(moment, process).roll("amqp.backoff")),
             epochs: AtomicU64::new(0),
             uri,
         })
@@ -123,17 +116,18 @@ impl AmqpState {
     /// Makes the first connection, retrying for up to [`CONNECT_MAX`], then starts the supervisor.
     pub(super) async fn start(self: &Arc<Self>) -> PortResult<()> {
         let deadline = Instant::now() + CONNECT_MAX;
-        let mut backoff = BACKOFF_MIN;
+        let mut backoff = Backoff::default();
         let connection = loop {
             let error = match timeout_at(deadline, self.connect()).await {
                 Ok(Ok(connection)) => break connection,
                 Ok(Err(error)) => error,
                 Err(_) => return Err(self.timeout_error()),
             };
-            if !error.is_retryable() || Instant::now() + backoff > deadline {
+            let wait = backoff.next_wait();
+            if !error.is_retryable() || Instant::now() + 2 * wait > deadline {
                 return Err(error);
             }
-            self.pause(&mut backoff).await;
+            self.pause(wait).await;
         };
 
         self.connection_state
@@ -164,10 +158,8 @@ impl AmqpState {
         PortError::retryable(&context, why)
     }
 
-    /// Sleeps for a random fraction of the backoff (full jitter), and doubles the backoff.
-    pub(super) async fn pause(&self, backoff: &mut Duration) {
-        let wait = backoff.mul_f64(self.jitter.lock().unit());
-        *backoff = (*backoff * 2).min(BACKOFF_MAX);
+    /// Sleeps, unless the bus is closed meanwhile.
+    pub(super) async fn pause(&self, wait: Duration) {
         tokio::select! {
             () = sleep(wait) => {}
             () = self.closing.cancelled() => {}
@@ -226,10 +218,10 @@ impl AmqpState {
 
     /// Reconnects, retrying indefinitely, and redeclares everything. `None` if the bus is closed meanwhile.
     async fn reconnect(&self) -> Option<Arc<AmqpConnection>> {
-        let mut backoff = BACKOFF_MIN;
+        let mut backoff = Backoff::default();
         let mut has_warned = false;
         loop {
-            self.pause(&mut backoff).await;
+            self.pause(backoff.next_wait()).await;
             if self.closing.is_cancelled() {
                 return None;
             }

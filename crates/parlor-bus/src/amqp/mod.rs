@@ -1,6 +1,6 @@
 //! RabbitMQ (AMQP 0-9-1).
 //!
-//! Each bus has one connection, supervised here: it reconnects with exponential backoff and full jitter, redeclares
+//! Each bus has one connection, supervised here: it reconnects with exponential backoff and jitter, redeclares
 //! everything and restarts every subscription. The client library's own recovery is off.
 //!
 //! - Publishing: persistent messages through the world's exchange, with confirms. They are `mandatory`, so a missing

@@ -1,5 +1,7 @@
 //! `kafka://[user:password@]host:port[,host:port..][?setting=value&..]`.
 
+use parlor_model::text::percent_decoded;
+use parlor_model::text::server_url::ServerUrl;
 use parlor_ports::{PortError, PortResult};
 use rdkafka::ClientConfig;
 use std::time::Duration;
@@ -52,35 +54,27 @@ fn refused(what: impl std::fmt::Display) -> PortError {
 impl KafkaSettings {
     /// Parses the URL. Errors never include a value, since it may be a password.
     pub(super) fn parse(url: &str) -> PortResult<Self> {
-        let rest = url
-            .strip_prefix("kafka://")
-            .ok_or_else(|| refused("it does not begin with kafka://"))?;
-        let (authority, query) = rest.split_once('?').unwrap_or((rest, ""));
-        let authority = authority.trim_end_matches('/');
-        let (user, brokers) = match authority.rsplit_once('@') {
-            Some((user, brokers)) => (Some(user), brokers),
-            None => (None, authority),
-        };
-        if brokers.split(',').any(|host| host.trim().is_empty()) || brokers.contains('/') {
+        let url = ServerUrl::parse(url).map_err(refused)?;
+        if url.scheme != "kafka" {
+            return Err(refused("it does not begin with kafka://"));
+        }
+        if url.hosts.split(',').any(str::is_empty) || !matches!(url.path, "" | "/") {
             return Err(refused("it names no broker, or one of them is empty"));
         }
 
         let mut settings = Self {
-            brokers: brokers.to_owned(),
+            brokers: url.hosts.to_owned(),
             partitions: 1,
             // -1 leaves the replication factor to the broker.
             replication: -1,
             key: PartitionKey::Conversation,
             native: Vec::new(),
         };
-        if let Some(user) = user {
-            settings.log_in(user)?;
+        if let Some(user) = url.user {
+            settings.log_in(user, url.password.unwrap_or_default());
         }
-        for pair in query.split('&').filter(|pair| !pair.is_empty()) {
-            let (name, value) = pair.split_once('=').ok_or_else(|| {
-                refused("a setting has no value (in a password, write ? as %3F and & as %26)")
-            })?;
-            settings.set(&decoded(name)?, decoded(value)?)?;
+        for (name, value) in url.pairs() {
+            settings.set(&percent_decoded(name), percent_decoded(value))?;
         }
         settings.check_tls()?;
         Ok(settings)
@@ -101,16 +95,13 @@ impl KafkaSettings {
         }
     }
 
-    /// Adds the settings for logging in with `name:password`.
-    fn log_in(&mut self, user: &str) -> PortResult<()> {
-        let (name, password) = user.split_once(':').unwrap_or((user, ""));
+    fn log_in(&mut self, name: &str, password: &str) {
         self.native.extend([
             ("security.protocol".to_owned(), "SASL_PLAINTEXT".to_owned()),
             ("sasl.mechanism".to_owned(), "PLAIN".to_owned()),
-            ("sasl.username".to_owned(), decoded(name)?),
-            ("sasl.password".to_owned(), decoded(password)?),
+            ("sasl.username".to_owned(), percent_decoded(name)),
+            ("sasl.password".to_owned(), percent_decoded(password)),
         ]);
-        Ok(())
     }
 
     /// Applies one setting from the URL. Any that is not Parlor's own is passed on to the client library.
@@ -228,10 +219,6 @@ fn parse_count(name: &str, value: &str, max: i32) -> PortResult<i32> {
         .ok_or_else(|| refused(format_args!("{name} must be a number from 1 to {max}")))
 }
 
-fn decoded(text: &str) -> PortResult<String> {
-    parlor_model::text::percent_decoded(text).map_err(refused)
-}
-
 /// True for settings that librdkafka only supports when built with OpenSSL.
 fn needs_tls(name: &str, value: &str) -> bool {
     name.starts_with("ssl.")
@@ -303,7 +290,6 @@ mod tests {
             "kafka://h:1?key=hunter2",
             "kafka://h:1?acks=hunter2",
             "kafka://u:p@h:1?ssl.ca.location=hunter2",
-            "kafka://h:1?sasl.password=hunter2%2",
         ] {
             let error = KafkaSettings::parse(url).unwrap_err();
             assert!(!error.is_retryable(), "{url}");

@@ -41,8 +41,8 @@ impl RedisAddress {
         let prefix = url
             .take_parameter("prefix")
             .filter(|name| !name.is_empty())
-            .map_or_else(|| PREFIX.to_owned(), decoded);
-        let certificates_file = url.take_parameter("sslrootcert").map(decoded);
+            .map_or_else(|| PREFIX.to_owned(), percent_decoded);
+        let certificates_file = url.take_parameter("sslrootcert").map(percent_decoded);
 
         // The library's error may contain the address, and with it the password.
         let info = url
@@ -87,13 +87,12 @@ impl RedisAddress {
     }
 }
 
-/// A setting's value. One that is not validly percent-encoded, such as `100%`, is taken literally.
-fn decoded(value: &str) -> String {
-    percent_decoded(value).unwrap_or_else(|_| value.to_owned())
-}
-
 fn certificates_in(file: &str) -> PortResult<TlsCertificates> {
-    let read = std::fs::read(file).map(parlor_model::files::encoding::without_bom);
+    let read = std::fs::read(file).map(|pem| {
+        parlor_model::files::encoding::skim(&pem)
+            .as_bytes()
+            .to_vec()
+    });
     let root = read.map_err(|error| {
         PortError::terminal(&format!("cache: can't read sslrootcert '{file}'"), error)
     })?;
@@ -168,7 +167,7 @@ mod tests {
         let prefix = |url| RedisAddress::parse(url).unwrap().1;
         assert_eq!(prefix("redis://h?prefix=a%26b%3Ac"), "a&b:c");
         assert_eq!(prefix("redis://h?prefix=100%"), "100%");
-        assert_eq!(prefix("redis://h?prefix=a+%ff"), "a+%ff");
+        assert_eq!(prefix("redis://h?prefix=a+%zz"), "a+%zz");
         let error = refusal("rediss://h?sslrootcert=%2Fno%20where");
         assert!(error.contains("'/no where'"), "{error}");
     }

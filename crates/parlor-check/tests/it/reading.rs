@@ -166,7 +166,7 @@ fn every_key_of_a_world_file_is_read() {
     assert_eq!(world.mechanics["gossip"]["probability"], 0.10);
     assert_eq!(
         world.dialects["banter"].text(),
-        Some(Ok(r#"{"origin": "hm"}"#))
+        Some(Ok(r#"{"origin": "hm"}"#.into()))
     );
     assert_eq!(world.dialects["model"].fallback.as_deref(), Some("banter"));
     assert_eq!(world.topics[0].until.as_deref(), Some("2026-12-31"));

@@ -90,7 +90,7 @@ fn gossip_characters(settings: &Value) -> Vec<(&'static str, String)> {
 }
 
 fn grammar_problems(spec: &DialectSpec) -> Vec<String> {
-    let text = spec.text().unwrap_or(Ok("")).unwrap_or_default();
+    let text = spec.text().and_then(Result::ok).unwrap_or_default();
     if spec.rules.is_none() && !text.contains("origin") {
         return vec!["its grammar has no 'origin'".to_owned()];
     }

@@ -10,7 +10,7 @@ use std::fmt;
 pub(super) type Sheet = Vec<(String, Vec<String>)>;
 
 pub(super) fn read(json: &str) -> Result<Sheet, InvalidGrammar> {
-    let mut json = serde_json::Deserializer::from_str(json.trim_start_matches('\u{feff}'));
+    let mut json = serde_json::Deserializer::from_str(json);
     let sheet = json.deserialize_map(SymbolsVisitor).map_err(invalid)?;
     json.end().map_err(invalid)?;
     Ok(sheet)

@@ -93,7 +93,6 @@ impl Repertoire {
 
 /// Parses the text of a file: as JSON if it starts with a brace, otherwise as TOML.
 pub(super) fn value_of(text: &str) -> Result<Value, String> {
-    let text = text.trim_start_matches('\u{feff}');
     if text.trim_start().starts_with('{') {
         serde_json::from_str(text).map_err(|error| format!("invalid templates: {error}"))
     } else {

@@ -122,6 +122,7 @@ pub(crate) fn checked(text: &str) -> World {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn a_hundred_seeds_with_good_cut_off_empty_and_hostile_replies_all_give_a_solvable_mystery() {
     let mut culprits = BTreeSet::new();
     let mut tally = CaseTally::default();
@@ -176,6 +177,7 @@ async fn good_replies_need_no_fallback_for_any_size_kind_or_language_and_cost_wh
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn a_model_that_gives_nothing_usable_leaves_marked_fallbacks_within_the_budget() {
     for (seed, language) in (0..).zip(LANGUAGES) {
         for (is_mystery, characters, reply) in
@@ -452,6 +454,7 @@ async fn a_mystery_of_format_1_is_resumed_with_its_own_parts_and_facts() {
 }
 
 #[tokio::test]
+#[ignore = "slow: make test-all"]
 async fn every_device_gives_a_solvable_case_from_fallbacks_alone_in_each_language() {
     for language in &LANGUAGES[..4] {
         let mut tried = BTreeSet::new();

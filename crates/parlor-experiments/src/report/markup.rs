@@ -1,8 +1,17 @@
 //! The pieces of the page: figures that can be saved, and tables.
 
 use parlor_model::text::shorten;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use quick_xml::escape::escape;
 
+/// A drawing is mostly numbers and the signs between them, which need no escapes.
+const ESCAPED_IN_LINKS: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'-')
+    .remove(b'.')
+    .remove(b',')
+    .remove(b'/')
+    .remove(b'=')
+    .remove(b':');
 /// Maximum number of rows in a table.
 const ROWS_MAX: usize = 100;
 /// Colours that are distinguishable with any kind of colour vision (Okabe and Ito).
@@ -66,20 +75,8 @@ pub(super) fn figure(
     format!(
         "<figure>{svg}<figcaption><b>{title}</b>: {caption}. \
          <a download=\"{file_name}.svg\" href=\"data:image/svg+xml,{}\">Save as SVG</a></figcaption></figure>\n",
-        percent_encoded(&svg)
+        utf8_percent_encode(&svg, ESCAPED_IN_LINKS)
     )
-}
-
-fn percent_encoded(text: &str) -> String {
-    let mut encoded = String::with_capacity(text.len() * 2);
-    for byte in text.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-.,/=:".contains(&byte) {
-            encoded.push(byte.into());
-        } else {
-            encoded += &format!("%{byte:02X}");
-        }
-    }
-    encoded
 }
 
 /// Renders a table in which each row has a name and some figures. A row with more than three figures no longer fits a

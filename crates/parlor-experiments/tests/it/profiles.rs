@@ -48,6 +48,11 @@ fn every_form_of_the_same_profiles_gives_the_same_results() {
     let excel = "sep=;\r\nOur panel;;;;\r\n\r\n Activity ;NAME;Group;Persona;Interests\r\n2;ann;old town;x;\"health=0,5; sport=-0,25\"\r\n;;;;\r\n\
                  0;bo;new;y;sport\r\n0,5;zoë;NEW;z;health:1\r\n";
     let latin: Vec<u8> = excel.chars().map(|c| u8::try_from(c).unwrap()).collect();
+    let refusal = loaded(&latin, FOLLOWS, BESIDE).unwrap_err();
+    assert!(
+        refusal.contains("'people.csv' can't be used: line 8 is not UTF-8 text"),
+        "{refusal}"
+    );
     let columns = "name\tgroup\tinterests.health\tinterests.sport\tactivity\nann\told town\t0.5\t-0.25\t2\nbo\tnew\t\t0.8\t0\nzoë\tnew\t1\tNA\t0.5\n";
     let objects = [
         r#"{"name": "ann", "group": "old town", "interests": {"health": 0.5, "sport": -0.25}, "activity": 2}"#,
@@ -59,7 +64,6 @@ fn every_form_of_the_same_profiles_gives_the_same_results() {
     let spaced = PEOPLE.replace("ann,", "ann, ");
     for form in [
         excel.as_bytes(),
-        &latin,
         columns.as_bytes(),
         lines.as_bytes(),
         list.as_bytes(),

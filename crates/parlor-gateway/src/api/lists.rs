@@ -32,7 +32,6 @@ pub(crate) struct ConversationQuery {
     /// none, and still have a `nextCursor`: each request scans 10,000 conversations.
     participant: Option<String>,
     /// The `nextCursor` of the previous page.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
@@ -54,7 +53,6 @@ pub(crate) struct AllConversationsQuery {
     /// none, and still have a `nextCursor`: each request scans 10,000 conversations.
     participant: Option<String>,
     /// The `nextCursor` of the previous page.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]

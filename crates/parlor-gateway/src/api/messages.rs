@@ -20,7 +20,6 @@ use serde::Deserialize;
 #[into_params(parameter_in = Query)]
 pub(crate) struct WorldMessagesQuery {
     /// The `nextCursor` of the previous page.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]

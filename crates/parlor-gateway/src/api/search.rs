@@ -49,7 +49,6 @@ pub(crate) struct SearchQuery {
     #[param(inline)]
     sort: Option<Sort>,
     /// The `nextCursor` of the previous page, asked for with the same `q`, `world` and `sort`.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]

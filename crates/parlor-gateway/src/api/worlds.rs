@@ -2,7 +2,7 @@
 
 use crate::access::Viewer;
 use crate::described::{IntoParams, ToSchema};
-use crate::extract::{JsonBody, LenientQuery, Path};
+use crate::extract::{JsonBody, Path, Query};
 use crate::json::{Character, List, World};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::Problem;
@@ -53,7 +53,7 @@ pub(crate) struct WorldListQuery {
 pub(crate) async fn worlds(
     viewer: Viewer,
     State(app): State<AppState>,
-    LenientQuery(query): LenientQuery<WorldListQuery>,
+    Query(query): Query<WorldListQuery>,
 ) -> Result<Json<OpenWorlds>, Problem> {
     let worlds = app.worlds.all();
     let mut items = Vec::with_capacity(worlds.len());
@@ -168,7 +168,7 @@ pub(crate) async fn characters(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
-    LenientQuery(query): LenientQuery<CastQuery>,
+    Query(query): Query<CastQuery>,
     parts: PartMaker,
 ) -> Result<Response, Problem> {
     let world = app.world(&name)?;

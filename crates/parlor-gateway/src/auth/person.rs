@@ -230,8 +230,10 @@ impl Person {
 fn check_csrf(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Result<(), Problem> {
     let is_from_own_page = if headers.contains_key(header::UPGRADE) {
         header_text(headers, &header::ORIGIN)
-            .and_then(|origin| origin.split_once("://"))
-            .is_some_and(|(_, authority)| Some(authority) == header_text(headers, &header::HOST))
+            .and_then(crate::operator::authority_of)
+            .is_some_and(|authority| {
+                Some(authority.as_str()) == header_text(headers, &header::HOST)
+            })
     } else if matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS) {
         return Ok(());
     } else {

@@ -1,11 +1,12 @@
 //! One reader of the live events.
 
 use super::frame::{EventFilter, FrameBatch};
-use super::{BATCH_MAX, LiveView, ReaderSlot, Retry};
+use super::{BATCH_MAX, LiveView, ReaderSlot};
 use crate::problem::Problem;
 use bytes::Bytes;
 use futures::Stream;
 use futures::future::OptionFuture;
+use parlor_ports::backoff::Backoff;
 use parlor_ports::page::Cursor;
 use std::sync::Arc;
 use tokio::sync::broadcast;
@@ -24,7 +25,7 @@ pub(crate) struct EventReader {
     is_far_behind: bool,
     /// True once the stream's opening comment has been sent.
     has_greeted: bool,
-    retry: Retry,
+    backoff: Backoff,
     _slot: ReaderSlot,
 }
 
@@ -47,7 +48,7 @@ impl LiveView {
             caught_up: false,
             is_far_behind: after.is_some_and(|after| after < latest),
             has_greeted: false,
-            retry: Retry::default(),
+            backoff: Backoff::default(),
             _slot: slot,
         })
     }
@@ -87,7 +88,7 @@ impl EventReader {
         let turn = OptionFuture::from(self.is_far_behind.then(|| view.catching_up.lock())).await;
         match view.store.changes(self.cursor, BATCH_MAX).await {
             Ok(changes) => {
-                self.retry.succeeded();
+                self.backoff = Backoff::default();
                 self.caught_up = changes.len() < BATCH_MAX as usize;
                 self.is_far_behind = !self.caught_up;
                 let batch = FrameBatch::render(self.cursor, changes, &self.view.worlds);
@@ -96,7 +97,7 @@ impl EventReader {
             // The tail task has already logged the error.
             Err(_) => {
                 drop(turn);
-                self.retry.back_off().await;
+                tokio::time::sleep(self.backoff.next_wait()).await;
                 Some(Bytes::from_static(b": waiting for the store\n\n"))
             }
         }

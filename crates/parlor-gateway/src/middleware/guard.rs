@@ -8,7 +8,7 @@
 //!   So any request that starts or changes something is refused if it comes from a foreign page.
 
 use crate::middleware::cors::Origins;
-use crate::operator::{header_or_placeholder, host_of};
+use crate::operator::{authority_of, header_or_placeholder, host_of};
 use crate::problem::{Problem, excerpt};
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
@@ -92,9 +92,8 @@ impl HostGuard {
         let is_cross_site = match header_or_placeholder(headers, "origin") {
             Some(origin) if self.origins.allows(origin) => false,
             Some(origin) => {
-                let host = origin
-                    .split_once("://")
-                    .map_or("", |(_, rest)| host_of(rest));
+                let authority = authority_of(origin).unwrap_or_default();
+                let host = host_of(&authority);
                 // Any IP address is fine as the host, but a foreign page can be served from one too.
                 let is_foreign = is_foreign_address(host)
                     && Some(host) != header_or_placeholder(headers, "host").map(host_of);

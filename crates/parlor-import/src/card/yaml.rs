@@ -15,17 +15,11 @@ const MARKS_MAX: usize = 30_000;
 pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
     // Decoding may triple the size, so no more is decoded than is needed to recognise a character.
     let start = &bytes[..bytes.len().min(limits::JSON_BYTES_MAX)];
-    let text = encoding::decode(start)
-        .map_err(|_| CardError::Unknown)?
-        .text;
-    if !is_character(&text) {
+    if !is_character(&encoding::skim(start)) {
         return Err(CardError::Unknown);
     }
-    limits::check(
-        "the character's YAML",
-        text.len().max(bytes.len()),
-        limits::JSON_BYTES_MAX,
-    )?;
+    limits::check("the character's YAML", bytes.len(), limits::JSON_BYTES_MAX)?;
+    let text = encoding::decode(bytes).map_err(|error| CardError::Yaml(error.to_string()))?;
     if text
         .bytes()
         .filter(|byte| is_costly(*byte))

@@ -9,7 +9,7 @@ const LINES_LOOKED_AT: usize = 50;
 /// Detects the format from the beginning of a file. An error says what the file is (if recognisable) and what to do.
 pub fn detect(head: &[u8]) -> Result<ChatFormat, ImportError> {
     refuse_archive(head)?;
-    format_of(&encoding::decode(head).map_err(ImportError::Encoding)?.text)
+    format_of(&encoding::skim(head))
 }
 
 pub(super) fn refuse_archive(head: &[u8]) -> Result<(), ImportError> {

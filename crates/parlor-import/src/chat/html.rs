@@ -2,8 +2,8 @@
 
 use super::input::{BoundedReader, markup_reader};
 use super::{ChatPeople, ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
-use crate::markup::{entity, unescaped};
 use chrono::NaiveDateTime;
+use html_escape::decode_html_entities;
 use parlor_model::files::encoding::Utf8Reader;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
@@ -131,13 +131,9 @@ impl<R: Read> HtmlReader<R> {
             Event::End(element) => self.end_element(&element.name().as_ref().to_lowercase()),
             Event::Text(text) => self.append_text(&text),
             Event::CData(text) => self.append_text(&text),
-            Event::GeneralRef(name) => match &*name {
-                "nbsp" => self.append_text(" "),
-                name => match entity(name).and_then(char::from_u32) {
-                    Some(c) => self.append_text(c.encode_utf8(&mut [0; 4])),
-                    None => self.append_text(&format!("&{name};")),
-                },
-            },
+            Event::GeneralRef(name) => {
+                self.append_text(&decode_html_entities(&format!("&{};", &*name)))
+            }
             Event::Eof => {
                 self.finish(skips);
                 return Ok(false);
@@ -279,7 +275,7 @@ fn html_attribute(element: &BytesStart<'_>, name: &str) -> String {
         .filter_map(Result::ok)
         .find(|attribute| attribute.key.as_ref() == name)
         .map_or_else(String::new, |attribute| {
-            unescaped(&attribute.value).into_owned()
+            decode_html_entities(&attribute.value).into_owned()
         })
 }
 
@@ -296,9 +292,5 @@ impl<R: Read> FormatReader for HtmlReader<R> {
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
         while self.finished_message.is_none() && self.step(skips)? {}
         Ok(self.finished_message.take())
-    }
-
-    fn notes(&self) -> Vec<String> {
-        super::notes_of(&self.reader.get_ref().input)
     }
 }

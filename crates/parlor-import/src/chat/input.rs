@@ -11,7 +11,7 @@ const LINE_BYTES_MAX: usize = 64 << 10;
 
 /// The lines of a text, numbered from 1. Accepts Windows, Unix and classic Mac line endings.
 pub(super) struct LineReader<R> {
-    pub(super) input: Utf8Reader<R>,
+    input: Utf8Reader<R>,
     /// The number of the line that was read last.
     pub(super) line: u64,
     /// The last line ended with a carriage return, so a following line feed is part of that ending.
@@ -63,7 +63,7 @@ impl<R: Read> LineReader<R> {
         let mut is_cut = false;
         let mut has_line = false;
         loop {
-            let text = self.input.fill_str()?;
+            let text = self.input.peek(1)?;
             if text.is_empty() {
                 break;
             }
@@ -142,7 +142,7 @@ fn continues_sentence(open: &str, next: &str) -> bool {
 /// Input for a parser. Counts the lines consumed, and fails once more than `limit` bytes are consumed in one go, so a
 /// parser that buffers its input can't be made to hold a gigabyte.
 pub(super) struct BoundedReader<R> {
-    pub(super) input: Utf8Reader<R>,
+    input: Utf8Reader<R>,
     line: u64,
     consumed: usize,
     limit: usize,

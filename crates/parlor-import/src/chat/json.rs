@@ -69,10 +69,6 @@ impl<R: Read> Scanner<R> {
         }
     }
 
-    pub(super) fn input(&self) -> &Utf8Reader<R> {
-        &self.input.input
-    }
-
     /// True if an object that starts here is a message.
     fn is_at_message(&self) -> bool {
         match self.location {

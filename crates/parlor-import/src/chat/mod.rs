@@ -57,6 +57,7 @@ pub use pseudonyms::Pseudonyms;
 pub use redact::redact;
 pub use slack::slack_users;
 
+use crate::markup::{DECLARATION_BYTES, declared_encoding};
 use chrono::NaiveDateTime;
 use objects::json_reader;
 use parlor_model::files::encoding::{UnreadableText, Utf8Reader};
@@ -96,7 +97,6 @@ pub enum ImportError {
     /// The file is not in any known format.
     #[error("{0}")]
     Unknown(&'static str),
-    /// The text's encoding can't be detected.
     #[error(transparent)]
     Encoding(UnreadableText),
     #[error("the file can't be read: {0}")]
@@ -105,11 +105,7 @@ pub enum ImportError {
 
 impl From<io::Error> for ImportError {
     fn from(error: io::Error) -> Self {
-        let inner = error.get_ref().and_then(|inner| inner.downcast_ref());
-        match inner {
-            Some(unreadable) => Self::Encoding(*unreadable),
-            None => Self::Io(error),
-        }
+        UnreadableText::behind(&error).map_or(Self::Io(error), Self::Encoding)
     }
 }
 
@@ -194,16 +190,9 @@ trait FormatReader {
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError>;
 
     /// Notes for the user about how the file has been read so far.
-    fn notes(&self) -> Vec<String>;
-}
-
-/// Notes on how a text was decoded.
-fn notes_of<R: Read>(input: &Utf8Reader<R>) -> Vec<String> {
-    let encoding = input.encoding().map(crate::encoding_note);
-    let damage = input
-        .has_replaced()
-        .then(|| "some of its letters are damaged: they became \u{fffd}".to_owned());
-    encoding.into_iter().chain(damage).collect()
+    fn notes(&self) -> Vec<String> {
+        Vec::new()
+    }
 }
 
 /// Information that an export doesn't contain itself.
@@ -240,10 +229,14 @@ pub struct Messages<'a> {
 impl<'a> Messages<'a> {
     /// Fails if no format fits, or the bytes can't be read.
     pub fn open(mut input: impl Read + 'a, options: &ReadOptions) -> Result<Self, ImportError> {
-        let mut start = Vec::with_capacity(4);
-        input.by_ref().take(4).read_to_end(&mut start)?;
+        let mut start = Vec::new();
+        input
+            .by_ref()
+            .take(DECLARATION_BYTES as u64)
+            .read_to_end(&mut start)?;
         detect::refuse_archive(&start)?;
-        let mut input = Utf8Reader::new(io::Cursor::new(start).chain(input));
+        let encoding = declared_encoding(&start);
+        let mut input = Utf8Reader::declared(io::Cursor::new(start).chain(input), encoding);
 
         let head = input.peek(DETECT_BYTES)?.to_owned();
         let format = match options.format {

@@ -66,10 +66,6 @@ impl<R: Read, S: JsonFormat> FormatReader for JsonReader<R, S> {
         }
         Ok(None)
     }
-
-    fn notes(&self) -> Vec<String> {
-        super::notes_of(self.scanner.input())
-    }
 }
 
 /// The author's name, cleaned; the fallback if that leaves nothing.

@@ -118,8 +118,4 @@ impl<R: Read> FormatReader for ParlorMarkdown<R> {
         }
         Ok(None)
     }
-
-    fn notes(&self) -> Vec<String> {
-        super::notes_of(&self.lines.input)
-    }
 }

@@ -83,7 +83,7 @@ impl<R: Read> FormatReader for PlainReader<R> {
     }
 
     fn notes(&self) -> Vec<String> {
-        let mut notes = super::notes_of(&self.lines.input);
+        let mut notes = Vec::new();
         notes.extend(self.doubtful_line.map(|line| {
             format!(
                 "line {line} was read as part of the message before it: if the text before its colon is a name, \

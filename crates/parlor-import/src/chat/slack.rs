@@ -86,10 +86,7 @@ impl Slack {
             rest = after;
         }
         plain.push_str(rest);
-        plain
-            .replace("&lt;", "<")
-            .replace("&gt;", ">")
-            .replace("&amp;", "&")
+        html_escape::decode_html_entities(&plain).into_owned()
     }
 }
 

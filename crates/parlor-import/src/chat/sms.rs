@@ -4,12 +4,14 @@ use super::date::digit;
 use super::input::{BoundedReader, markup_reader};
 use super::objects::{NOBODY, from_milliseconds};
 use super::{ExportMessage, FormatReader, ImportError, Skips, TRUNCATED, clean_name, in_one_line};
-use crate::markup::unescaped;
+use html_escape::decode_html_entities;
 use parlor_model::files::encoding::Utf8Reader;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
+use regex::{Captures, Regex};
 use std::collections::HashMap;
 use std::io::Read;
+use std::sync::LazyLock;
 
 /// Maximum element size in bytes. Pictures are stored in attributes as base64.
 const ELEMENT_BYTES_MAX: usize = 48 << 20;
@@ -122,6 +124,21 @@ fn is_same_number(one: &str, other: &str) -> bool {
         .take_while(|(one, other)| one == other)
         .count();
     same >= one.len().min(other.len()).min(HOME_DIGITS)
+}
+
+/// Replaces the entities in a value. The app writes an emoji as references to the two halves of its UTF-16, which XML
+/// doesn't allow.
+fn unescaped(value: &str) -> String {
+    static HALVES: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new("(&#5[5-7][0-9]{3};)+").expect("the pattern is tested"));
+
+    let value = HALVES.replace_all(value, |found: &Captures<'_>| {
+        let halves = found[0]
+            .split(['&', '#', ';'])
+            .filter_map(|number| number.parse().ok());
+        char::decode_utf16(halves).flatten().collect::<String>()
+    });
+    decode_html_entities(&value).into_owned()
 }
 
 /// A contact's name; empty if the app wrote a placeholder.
@@ -323,10 +340,6 @@ impl<R: Read> FormatReader for Sms<R> {
         }
         Ok(None)
     }
-
-    fn notes(&self) -> Vec<String> {
-        super::notes_of(&self.reader.get_ref().input)
-    }
 }
 
 /// Whether a message in this box was sent or received. Drafts and the like are counted as skipped.
@@ -364,7 +377,7 @@ impl Attributes {
         for attribute in element.attributes().with_checks(false).flatten() {
             if let Some(name) = KNOWN.iter().find(|name| **name == attribute.key.as_ref()) {
                 let end = attribute.value.floor_char_boundary(BODY_BYTES_MAX);
-                found.push((*name, unescaped(&attribute.value[..end]).into_owned()));
+                found.push((*name, unescaped(&attribute.value[..end])));
             }
         }
         Self(found)

@@ -291,7 +291,7 @@ impl<R: Read> FormatReader for WhatsApp<R> {
     }
 
     fn notes(&self) -> Vec<String> {
-        let mut notes = super::notes_of(&self.lines.input);
+        let mut notes = Vec::new();
         notes.extend(self.guess.notes());
         if self.quoted_lines > 0 {
             notes.push(format!(

@@ -11,7 +11,7 @@ mod speakers;
 
 use crate::chat_marks::{is_of_parlor, is_of_silly_tavern};
 use parlor_cards::{CardError, Members};
-use parlor_model::files::encoding::{UnreadableText, decode};
+use parlor_model::files::encoding::{UnreadableText, decode, skim};
 use parlor_model::files::json_extent::{JsonExcess, JsonExtent};
 use parlor_model::talks::session::VERSIONS_MAX;
 use parlor_model::talks::talk_options::NOTE_CHARS_MAX;
@@ -113,28 +113,30 @@ pub struct ReadTranscript {
     pub notes: Vec<String>,
 }
 
-/// Reads a chat in either format and in any encoding. `partner` is the name of the character for whom it is imported,
+/// How much of a file is looked at to tell whether it is JSON.
+const SKIMMED_BYTES: usize = 64 << 10;
+
+/// Reads a chat in either format. `partner` is the name of the character for whom it is imported,
 /// which helps to tell the speakers apart where the file doesn't.
 pub fn read_transcript(bytes: &[u8], partner: &str) -> Result<ReadTranscript, TranscriptError> {
-    let decoded = match decode(bytes) {
-        Err(UnreadableText::NoText) => return Err(refusal(bytes)),
-        decoded => decoded?,
-    };
-    if !decoded.text.trim_start().starts_with(['{', '[']) {
+    if !skim(&bytes[..bytes.len().min(SKIMMED_BYTES)])
+        .trim_start()
+        .starts_with(['{', '['])
+    {
         return Err(refusal(bytes));
     }
-    // A character of a code page may take three bytes when it is decoded.
-    if decoded.text.len() > FILE_BYTES_MAX + TEXTS_BYTES_MAX {
+    let text = decode(bytes)?;
+    // Two bytes of UTF-16 may take three when they are decoded.
+    if text.len() > FILE_BYTES_MAX + TEXTS_BYTES_MAX {
         return Err(TranscriptError::TooLarge);
     }
 
-    let mut objects =
-        Members::parse_within(&decoded.text, EXTENT).map_err(|error| match error {
-            CardError::TooComplex(JsonExcess::Items(_)) => TranscriptError::TooLarge,
-            CardError::TooComplex(excess) => TranscriptError::Json(excess.to_string()),
-            CardError::Json(why) => TranscriptError::Json(why),
-            _ => TranscriptError::Unknown,
-        })?;
+    let mut objects = Members::parse_within(&text, EXTENT).map_err(|error| match error {
+        CardError::TooComplex(JsonExcess::Items(_)) => TranscriptError::TooLarge,
+        CardError::TooComplex(excess) => TranscriptError::Json(excess.to_string()),
+        CardError::Json(why) => TranscriptError::Json(why),
+        _ => TranscriptError::Unknown,
+    })?;
     let first = objects.next().ok_or(TranscriptError::Empty)?;
 
     if is_of_silly_tavern(&first) {

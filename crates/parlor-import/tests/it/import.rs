@@ -202,7 +202,7 @@ fn plain_lines_are_read() {
 fn a_file_that_is_not_an_export_gives_a_clear_error() {
     for (bytes, part) in [
         (&b"PK\x03\x04rest"[..], "unpack it"),
-        (b"\0\x9f\x92\x96", "this is not text"),
+        (b"\0\x9f\x92\x96", "line 1 is not UTF-8 text"),
         (b"", "not a known export"),
         (
             b"Once upon a time there was a chat. It had no form.",
@@ -266,47 +266,43 @@ fn overlong_lines_and_texts_are_truncated() {
 }
 
 #[test]
-fn a_chat_may_have_any_encoding_and_any_line_ends() {
+fn a_chat_may_be_utf_16_and_have_any_line_ends() {
     let chat =
         "31/12/23, 09:00 - Zoë: Grüße aus München\r\n31/12/23, 09:01 - Ben: schön\r\nund warm\r\n";
     let right = ["Zoë: Grüße aus München", "Ben: schön und warm"];
-    let latin: Vec<u8> = chat
-        .chars()
-        .map(|c| u8::try_from(u32::from(c)).unwrap())
-        .collect();
-    let utf_16: Vec<u8> = chat.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    for (bytes, note) in [
-        (latin, "windows-1252"),
-        (utf_16, "UTF-16LE"),
-        (chat.replace("\r\n", "\r").into_bytes(), ""),
-        (chat.replace(' ', "\u{a0}").into_bytes(), ""),
-        (chat.replace('ë', "e\u{308}").into_bytes(), ""),
+    let marked = format!("\u{feff}{chat}");
+    for bytes in [
+        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        chat.replace("\r\n", "\r").into_bytes(),
+        chat.replace(' ', "\u{a0}").into_bytes(),
+        chat.replace('ë', "e\u{308}").into_bytes(),
     ] {
-        let mut messages = open(&bytes).unwrap();
-        let said: Vec<String> = (&mut messages)
+        let said: Vec<String> = open(&bytes)
+            .unwrap()
             .map(|message| message.unwrap())
             .map(|message| format!("{}: {}", message.from, message.text))
             .collect();
-        assert_eq!(said, right, "{note}");
-        assert_eq!(
-            messages.notes().iter().any(|one| one.contains(note)),
-            !note.is_empty()
-        );
+        assert_eq!(said, right);
     }
 }
 
 #[test]
-fn invalid_bytes_are_replaced_and_reported() {
-    let mut chat = "Ann: schöne Grüße aus Zürich\nBen: ".repeat(5).into_bytes();
-    chat.extend(b"\xff\n");
-    let mut messages = open(&chat).unwrap();
-    let last = (&mut messages).last().unwrap().unwrap();
-    assert_eq!(last.text, "\u{fffd}");
-    assert!(
-        messages.notes()[0].contains("damaged"),
-        "{:?}",
-        messages.notes()
+fn a_late_byte_that_is_not_utf_8_ends_the_chat_with_its_line() {
+    let mut chat = "Ann: schöne Grüße\nBen: danke\n".repeat(9_000).into_bytes();
+    chat.extend(b"Ann: tsch\xfcss\n");
+    let error = open(&chat).unwrap().last().unwrap().unwrap_err();
+    assert_eq!(
+        error.to_string(),
+        "line 18001 is not UTF-8 text: save the file as UTF-8"
     );
+}
+
+#[test]
+fn an_sms_export_is_read_in_the_encoding_that_it_declares() {
+    let export = b"<?xml version='1.0' encoding='ISO-8859-1'?><smses>\
+        <sms address='1' type='1' body='Gr\xfc\xdfe &#55357;&#56832; &amp;#55357;'/></smses>";
+    let message = open(export).unwrap().next().unwrap().unwrap();
+    assert_eq!(message.text, "Grüße 😀 &#55357;");
 }
 
 fn collection(text: &str) -> Collection {

@@ -2,8 +2,8 @@
 //! experiment, a model's decision or an action's arguments.
 //!
 //! It supports the keywords that those schemas use and rejects a schema with any other, so that no rule is silently
-//! skipped. A test compares it with the `jsonschema` crate, which supports all keywords but would make up a tenth of
-//! the binary.
+//! skipped. A test compares it with the `jsonschema` crate, which supports all keywords but is slow to compile
+//! (docs/decisions/libraries-and-builds.md).
 
 use regex::{Regex, RegexBuilder};
 use serde_json::{Map, Number, Value};

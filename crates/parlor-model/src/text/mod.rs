@@ -141,31 +141,11 @@ fn is_unprintable(c: char) -> bool {
     c.is_control() && c != '\n' && c != '\t'
 }
 
-/// Decodes the `%XX` escapes in a part of a URL.
-///
-/// # Errors
-/// Says why it is not validly encoded, without quoting it.
-pub fn percent_decoded(text: &str) -> Result<String, &'static str> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        if byte != b'%' {
-            bytes.push(byte);
-            continue;
-        }
-        let (Some(high), Some(low)) = (
-            rest.next().and_then(hex_digit),
-            rest.next().and_then(hex_digit),
-        ) else {
-            return Err("'%' must be followed by two hexadecimal digits");
-        };
-        bytes.push(u8::try_from(high * 16 + low).unwrap_or_default());
-    }
-    String::from_utf8(bytes).map_err(|_| "it is not UTF-8")
-}
-
-fn hex_digit(byte: u8) -> Option<u32> {
-    char::from(byte).to_digit(16)
+/// Decodes the `%XX` escapes in a part of a URL. Any other `%` stands for itself.
+pub fn percent_decoded(text: &str) -> String {
+    percent_encoding::percent_decode_str(text)
+        .decode_utf8_lossy()
+        .into_owned()
 }
 
 /// A size for a message, rounded down to whole KiB or MiB.

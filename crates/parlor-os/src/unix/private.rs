@@ -132,54 +132,6 @@ pub fn open_directory(dir: &Path) -> io::Result<Option<OpenDirectory>> {
     }))
 }
 
-/// Makes a directory private if an earlier version created it, and returns whether it did. The names of all files
-/// that those versions kept there begin with one of `own_prefixes`.
-pub fn restrict_old_directory(dir: &Path, own_prefixes: &[&str]) -> bool {
-    let Ok(metadata) = dir.metadata() else {
-        return false;
-    };
-    if metadata.mode() & GROUP_AND_OTHER_BITS == 0 {
-        return false;
-    }
-    was_made_by_parlor(dir, &metadata, own_prefixes).unwrap_or_default()
-        && fs::set_permissions(dir, Permissions::from_mode(DIRECTORY)).is_ok()
-}
-
-/// Whether an earlier version created the directory. Those left permissions to the umask, so such a directory has
-/// the umask's permissions and holds only Parlor's files, at least one of them readable by others. Current versions
-/// make their files private, whoever created the directory.
-fn was_made_by_parlor(dir: &Path, metadata: &Metadata, own_prefixes: &[&str]) -> io::Result<bool> {
-    if metadata.mode() & 0o7777 != 0o777 & !umask() {
-        return Ok(false);
-    }
-
-    let mut has_open_file = false;
-    for file in fs::read_dir(dir)? {
-        let file = file?;
-        let name = file.file_name();
-        let is_ours = own_prefixes
-            .iter()
-            .any(|prefix| name.as_encoded_bytes().starts_with(prefix.as_bytes()));
-        if !is_ours {
-            return Ok(false);
-        }
-        let file_metadata = file.metadata()?;
-        has_open_file |= file_metadata.mode() & GROUP_AND_OTHER_BITS != 0
-            && file_metadata.uid() == metadata.uid();
-    }
-    Ok(has_open_file)
-}
-
-/// The process's umask, read from `/proc` because the system call would change it for a moment.
-fn umask() -> u32 {
-    let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    status
-        .lines()
-        .find_map(|line| line.strip_prefix("Umask:"))
-        .and_then(|mask| u32::from_str_radix(mask.trim(), 8).ok())
-        .unwrap_or(0o022)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -214,39 +166,6 @@ mod tests {
         assert_eq!(mode(&path), FILE);
         assert!(!is_open_to_others(&path, &path.metadata().unwrap()).unwrap());
         fs::remove_dir_all(dir).unwrap();
-    }
-
-    /// The mode that a directory has afterwards, if it had `before` and held the files `others`, and `parlor.db` with
-    /// the mode `database`.
-    fn mode_after_restricting(before: u32, database: Option<u32>, others: &[&str]) -> u32 {
-        let scratch = tempfile::tempdir().unwrap();
-        let dir = scratch.path();
-        for name in others {
-            fs::write(dir.join(name), "").unwrap();
-        }
-        if let Some(mode) = database {
-            let file = dir.join("parlor.db");
-            fs::write(&file, "").unwrap();
-            fs::set_permissions(file, Permissions::from_mode(mode)).unwrap();
-        }
-        fs::set_permissions(dir, Permissions::from_mode(before)).unwrap();
-
-        restrict_old_directory(dir, &["parlor.db"]);
-        mode(dir)
-    }
-
-    #[test]
-    fn only_a_directory_created_by_an_earlier_version_is_made_private() {
-        let usual = 0o777 & !umask();
-        assert_eq!(mode_after_restricting(usual, Some(0o644), &[]), DIRECTORY);
-        assert_eq!(mode_after_restricting(usual, Some(0o600), &[]), usual);
-        assert_eq!(mode_after_restricting(usual, None, &[]), usual);
-        assert_eq!(
-            mode_after_restricting(usual, Some(0o644), &["letter.txt"]),
-            usual
-        );
-        assert_eq!(mode_after_restricting(0o770, Some(0o644), &[]), 0o770);
-        assert_eq!(mode_after_restricting(0o1777, Some(0o644), &[]), 0o1777);
     }
 
     #[test]

@@ -36,8 +36,3 @@ pub fn is_open_to_others(_path: &Path, _metadata: &Metadata) -> io::Result<bool>
 pub fn open_directory(_dir: &Path) -> io::Result<Option<OpenDirectory>> {
     Ok(None)
 }
-
-/// No earlier version ran on Windows.
-pub fn restrict_old_directory(_dir: &Path, _own_prefixes: &[&str]) -> bool {
-    false
-}

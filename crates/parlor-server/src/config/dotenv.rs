@@ -16,7 +16,6 @@ pub(super) fn read() -> anyhow::Result<Vec<(String, String)>> {
     let bytes = std::fs::read(FILE).context(unreadable)?;
     let text = encoding::decode(&bytes)
         .context(unreadable)?
-        .text
         .lines()
         .map(|line| with_quoted_path(line).unwrap_or_else(|| line.to_owned()))
         .collect::<Vec<_>>()

@@ -24,13 +24,11 @@ pub(super) struct SettingsFile {
 }
 
 impl SettingsFile {
-    /// Reads a file in any encoding.
     pub(super) fn read(path: PathBuf) -> anyhow::Result<Self> {
         let unreadable = || format!("the settings file '{}' can't be read", path.display());
         let bytes = std::fs::read(&path).with_context(unreadable)?;
         let text = encoding::decode(&bytes)
             .with_context(unreadable)?
-            .text
             .into_owned();
         Ok(Self { path, text })
     }

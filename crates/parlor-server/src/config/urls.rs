@@ -3,6 +3,7 @@
 use super::{Environment, EnvironmentValue};
 use anyhow::Context;
 use parlor_model::text::server_url::ServerUrl;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 /// A password, from its variable or from the file that the variable with `_FILE` names.
 pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Option<String>> {
@@ -15,7 +16,7 @@ pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Opti
         return Ok(None);
     };
     let text = std::fs::File::open(file)
-        .and_then(parlor_model::files::encoding::read_secret)
+        .and_then(parlor_model::files::encoding::read)
         .with_context(|| format!("{file_variable}: '{file}' can't be read"))?;
     let password = text.trim_end_matches(['\r', '\n']);
     if password.is_empty() {
@@ -34,14 +35,8 @@ pub(super) fn with_password(address: &str, password: &str) -> Option<String> {
     Some(ServerUrl { password, ..url }.to_string())
 }
 
-/// Percent-encodes text for use in a URL.
 fn percent_encoded(text: &str) -> String {
-    text.bytes()
-        .map(|byte| match byte {
-            _ if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),
-            _ => format!("%{byte:02X}"),
-        })
-        .collect()
+    utf8_percent_encode(text, NON_ALPHANUMERIC).to_string()
 }
 
 /// The variables with which other programs configure a server: its host, its port and so on.

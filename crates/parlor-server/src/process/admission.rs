@@ -21,7 +21,7 @@ pub(crate) struct WorldAdmission {
     bus: BusCapabilities,
     keeps_lines: bool,
     /// The store was made before there were guests.
-    is_old_store: bool,
+    keeps_guests_out: bool,
 }
 
 /// Why a running world can't be replaced by a new version of its file.
@@ -43,7 +43,7 @@ impl WorldAdmission {
             settings: settings.clone(),
             bus: bus.capabilities(),
             keeps_lines: store.keeps_lines(),
-            is_old_store: store.predates_guests().await?,
+            keeps_guests_out: store.keeps_guests_out().await?,
         })
     }
 
@@ -57,8 +57,7 @@ impl WorldAdmission {
         let settings = &self.settings;
         let mut world = Arc::unwrap_or_clone(settings.bus_prefix.on_one(world));
 
-        // An upgrade brings new bundled worlds, and must not admit guests on its own.
-        let may_admit_guests = !(self.is_old_store && is_bundled);
+        let may_admit_guests = !(self.keeps_guests_out && is_bundled);
         let guests = settings
             .guests
             .unwrap_or(world.visiting.admits_guests && may_admit_guests);

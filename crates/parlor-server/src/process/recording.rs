@@ -7,7 +7,7 @@ use parlor_runtime::WorldRuntime;
 use parlor_workers::replay::file::{ANGER_IS_AIMED, MODELS_HAVE_A_LIMIT, VERSION};
 use parlor_workers::replay::{PromptNotes, Recorder, Recording, RecordingHeader};
 use parlor_world::World;
-use parlor_world_files::WithFiles;
+use parlor_world_files::{WithFiles, conversion};
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{BufRead, BufReader};
@@ -22,7 +22,7 @@ pub fn read(path: &Path) -> anyhow::Result<Recording> {
 
 fn read_file(path: &Path) -> anyhow::Result<Recording> {
     let mut file = BufReader::new(File::open(path)?);
-    // Without a byte order mark the encoding is not guessed, because a killed process may have left half a character.
+    // Parlor's own file has no mark, and is not decoded, because a killed process may have left half a character.
     if has_bom(file.fill_buf()?) {
         return Ok(Recording::read(Utf8Reader::new(file))?);
     }
@@ -101,7 +101,7 @@ pub fn world(header: &RecordingHeader) -> anyhow::Result<Arc<World>> {
             let bytes = BASE64_STANDARD
                 .decode(encoded)
                 .with_context(|| format!("the file '{name}' in the recording is damaged"))?;
-            Ok((name.clone(), bytes))
+            Ok((name.clone(), conversion::to_utf_8(&bytes).unwrap_or(bytes)))
         })
         .collect::<anyhow::Result<_>>()?;
     let (world, _) = parlor_world_files::load_from(&header.file, &header.source, &files)?;

@@ -149,6 +149,7 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
     // What can be checked without the store and the bus is checked first.
     let data_cache = DataCache::new(settings.tuning.data_cache_mib);
     let cache = resolve::cache(&settings, &data_cache)?;
+    parlor_world_files::conversion::convert_own_worlds(&settings.data_dir);
     let readings = watched::read_all(kind.worlds)?;
     let worlds: Vec<_> = readings
         .iter()
@@ -481,7 +482,6 @@ pub struct DataDirInUse(pub std::path::PathBuf);
 pub fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
     let dir = &settings.data_dir;
     if settings.has_broker() {
-        data_dir::make_private_if_old(dir);
         return Ok(None);
     }
 

@@ -2,7 +2,6 @@
 
 pub mod log_file;
 mod recorder;
-mod targets;
 pub mod traces;
 
 use self::log_file::LogFile;
@@ -23,7 +22,7 @@ pub fn logs(filter: &str, format: LogFormat, file: Option<LogFile>) -> anyhow::R
         |file| BoxMakeWriter::new(Arc::new(file)),
     );
 
-    let filter = EnvFilter::try_new(targets::resolve_aliases(filter))
+    let filter = EnvFilter::try_new(filter)
         .with_context(|| format!("log filter '{filter}': write a level (info) or target=level"))?;
     let builder = tracing_subscriber::fmt()
         .with_env_filter(filter)

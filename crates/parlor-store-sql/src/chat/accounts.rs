@@ -371,7 +371,6 @@ impl AccountStore for dyn Database {
     }
 
     async fn revoke_signing_keys(&self, now: DateTime<Utc>) -> PortResult<()> {
-        // Processes of an earlier version know no generations, so the keys are deleted too.
         let queries = vec![
             // Generation 0 means that the keys were never revoked.
             query!(NEXT_GENERATION, now.timestamp().max(1)),

@@ -16,7 +16,7 @@ use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
 
 statements! {
-    PREDATES_GUESTS = "SELECT predates_guests FROM identity";
+    KEEPS_GUESTS_OUT = "SELECT predates_guests FROM identity";
     /// The password hash `!` matches no password. On PostgreSQL, guests who arrive at once may exceed the limit $4
     /// slightly.
     ADD_ACCOUNT = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
@@ -111,11 +111,11 @@ static HAND_OVER: &[&Statement] = &[
 
 #[async_trait]
 impl Guests for dyn Database {
-    async fn predates_guests(&self) -> PortResult<bool> {
-        let predates_guests = self
-            .row("read how old the store is", query!(PREDATES_GUESTS))
+    async fn keeps_guests_out(&self) -> PortResult<bool> {
+        let keeps_guests_out = self
+            .row("read whether guests are kept out", query!(KEEPS_GUESTS_OUT))
             .await?;
-        Ok(predates_guests.unwrap_or(true))
+        Ok(keeps_guests_out.unwrap_or(true))
     }
 
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {

@@ -10,12 +10,12 @@ use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::usage::{
-    BudgetDay, BudgetKey, BudgetPart, DailyLimits, ModelFailure, UsageAmount, UsageCorrection,
-    UsageEntry, UsageStore, entries_of,
+    BudgetDay, BudgetKey, DailyLimits, ModelFailure, UsageAmount, UsageCorrection, UsageEntry,
+    UsageStore, entries_of,
 };
 use std::collections::BTreeMap;
 
-/// The day $2. In these tables SQLite counts days since 1970.
+/// The day $2. In `llm_usage`, SQLite counts days since 1970.
 const DAY: &str = "{$2|unixepoch($2) / 86400}";
 
 decode_fields! {
@@ -26,23 +26,14 @@ decode_fields! {
 
 statements! {
     /// $3 calls and $4 tokens to reserve, $5 and $6 the limits. Changes no row if a limit would be exceeded.
-    RESERVE = "INSERT INTO llm_budgets AS b (world, day, calls, tokens)
-        SELECT $1,", DAY, ", $3, $4 WHERE $3 <= $5 AND $4 <= $6
-        ON CONFLICT (world, day) DO UPDATE SET calls = b.calls + $3, tokens = b.tokens + $4
-        WHERE b.calls + $3 <= $5 AND b.tokens + $4 <= $6";
-    CORRECT = "INSERT INTO llm_budgets AS b (world, day, calls, tokens)
-        VALUES ($1,", DAY, ", greatest(0, $3), greatest(0, $4))
-        ON CONFLICT (world, day) DO UPDATE SET calls = greatest(0, b.calls + $3), tokens = greatest(0, b.tokens + $4)";
-    SPENT = "SELECT calls, tokens FROM llm_budgets WHERE world = $1 AND day =", DAY;
-    /// This and the next two do the same for all other budgets, which are kept in `llm_budget_parts`.
-    RESERVE_PART = "INSERT INTO llm_budget_parts AS b (world, day, calls, tokens, part)
+    RESERVE = "INSERT INTO llm_budget_parts AS b (world, day, calls, tokens, part)
         SELECT $1, $2, $3, $4, $7 WHERE $3 <= $5 AND $4 <= $6
         ON CONFLICT (world, part, day) DO UPDATE SET calls = b.calls + $3, tokens = b.tokens + $4
         WHERE b.calls + $3 <= $5 AND b.tokens + $4 <= $6";
-    CORRECT_PART = "INSERT INTO llm_budget_parts AS b (world, day, calls, tokens, part)
+    CORRECT = "INSERT INTO llm_budget_parts AS b (world, day, calls, tokens, part)
         VALUES ($1, $2, greatest(0, $3), greatest(0, $4), $5)
         ON CONFLICT (world, part, day) DO UPDATE SET calls = greatest(0, b.calls + $3), tokens = greatest(0, b.tokens + $4)";
-    SPENT_PART = "SELECT calls, tokens FROM llm_budget_parts WHERE world = $1 AND day = $2 AND part = $3";
+    SPENT = "SELECT calls, tokens FROM llm_budget_parts WHERE world = $1 AND day = $2 AND part = $3";
     /// Inserts in key order, so that two processes can't deadlock.
     ADD = "INSERT INTO llm_usage AS u (world, day, model, counter, value)
         SELECT world, {day|unixepoch(day) / 86400}, model, counter, value
@@ -56,14 +47,6 @@ statements! {
         WHERE f.failed_at <= $2";
     FAILURES = "SELECT model, failed_at, kind, message, provider_said FROM llm_failures
         WHERE failed_at >= $1 ORDER BY failed_at DESC, model";
-}
-
-/// The world, if this is a world's budget for lines. Those are in `llm_budgets`, which earlier versions share.
-fn lines_of_world(key: &BudgetKey) -> Option<WorldKey<'_>> {
-    match key.part {
-        BudgetPart::Lines => key.world.as_ref().map(WorldKey),
-        _ => None,
-    }
 }
 
 /// The columns `world` and `part` of `llm_budget_parts`. The server's budgets have an empty world.
@@ -83,52 +66,31 @@ impl UsageStore for dyn Database {
         let UsageAmount { calls, tokens } = amount;
         let calls_max = limits.calls_max.unwrap_or(u64::MAX);
         let tokens_max = limits.tokens_max.unwrap_or(u64::MAX);
-        let reserve = if let Some(world) = lines_of_world(key) {
-            query!(
-                RESERVE, world, key.day, calls, tokens, calls_max, tokens_max
-            )
-        } else {
-            let (world, part) = part_key(key);
-            query!(
-                RESERVE_PART,
-                world,
-                key.day,
-                calls,
-                tokens,
-                calls_max,
-                tokens_max,
-                part
-            )
-        };
+        let (world, part) = part_key(key);
+        let reserve = query!(
+            RESERVE, world, key.day, calls, tokens, calls_max, tokens_max, part
+        );
         self.changed_any_row("reserve part of a budget", reserve)
             .await
     }
 
     async fn correct(&self, key: &BudgetKey, correction: UsageCorrection) -> PortResult<()> {
-        let correct = if let Some(world) = lines_of_world(key) {
-            query!(CORRECT, world, key.day, correction.calls, correction.tokens)
-        } else {
-            let (world, part) = part_key(key);
-            query!(
-                CORRECT_PART,
-                world,
-                key.day,
-                correction.calls,
-                correction.tokens,
-                part
-            )
-        };
+        let (world, part) = part_key(key);
+        let correct = query!(
+            CORRECT,
+            world,
+            key.day,
+            correction.calls,
+            correction.tokens,
+            part
+        );
         self.execute("correct what is spent of a budget", correct)
             .await
     }
 
     async fn spent(&self, key: &BudgetKey) -> PortResult<UsageAmount> {
-        let find = if let Some(world) = lines_of_world(key) {
-            query!(SPENT, world, key.day)
-        } else {
-            let (world, part) = part_key(key);
-            query!(SPENT_PART, world, key.day, part)
-        };
+        let (world, part) = part_key(key);
+        let find = query!(SPENT, world, key.day, part);
         let spent = self.row("read what is spent of a budget", find).await?;
         Ok(spent.unwrap_or_default())
     }

@@ -10,7 +10,7 @@ use parlor_console::output::{unreadable, unwritable};
 use parlor_experiments::report::ReplyOrigin;
 use parlor_llm::is_known_to_ignore_temperature;
 use parlor_llm::model::ReasoningBudget;
-use parlor_model::files::encoding::{UTF_8_BOM, UnreadableText, has_bom};
+use parlor_model::files::encoding::has_bom;
 use parlor_model::{ReasoningEffort, TokenCount};
 use parlor_os::files;
 use serde::{Deserialize, Serialize};
@@ -512,12 +512,13 @@ fn skip_bom(file: &mut impl BufRead) -> anyhow::Result<u64> {
     if !has_bom(start) {
         return Ok(0);
     }
+    let mark = "\u{feff}".as_bytes();
     ensure!(
-        start.starts_with(UTF_8_BOM),
-        UnreadableText::Unsupported("UTF-16")
+        start.starts_with(mark),
+        "this is UTF-16 text: save it as UTF-8"
     );
-    file.consume(UTF_8_BOM.len());
-    Ok(UTF_8_BOM.len() as u64)
+    file.consume(mark.len());
+    Ok(mark.len() as u64)
 }
 
 fn file_of(path: &Path) -> PathBuf {

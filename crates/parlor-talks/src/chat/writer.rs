@@ -4,10 +4,11 @@ use super::pace::BatchSpacing;
 use super::parts::ChatParts;
 use futures::future::join_all;
 use parlor_model::{ConversationId, OutboxRow, SessionLine};
+use parlor_ports::backoff::Backoff;
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::sessions::{AppendResult, NewLine};
 use parlor_ports::{PortError, PortResult};
-use parlor_runtime::retry::Backoff;
+use parlor_runtime::retry::wait_to_retry;
 use parlor_services::chat::SessionPush;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -16,7 +17,6 @@ use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::task::JoinError;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::task::TaskTracker;
-use uuid::Uuid;
 
 /// Most lines waiting to be written; further writers block.
 const WAITING_MAX: usize = 1_024;
@@ -174,9 +174,9 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
         Err(error) => error,
     };
 
-    let mut backoff = Backoff::new(Uuid::nil());
+    let mut backoff = Backoff::default();
     while error.is_retryable() && began.elapsed() < STORE_OUTAGE_MAX {
-        backoff.wait("append").await;
+        wait_to_retry("append", &mut backoff).await;
         match store.append_lines(lines.clone()).await {
             Ok(appended) => {
                 let results = lines.iter().zip(appended);

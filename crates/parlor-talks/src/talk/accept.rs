@@ -8,7 +8,8 @@ use async_trait::async_trait;
 use parlor_model::talks::talk::TalkLine;
 use parlor_model::{LineMarks, MessageId};
 use parlor_ports::PortResult;
-use parlor_runtime::retry::Backoff;
+use parlor_ports::backoff::Backoff;
+use parlor_runtime::retry::wait_to_retry;
 use parlor_services::talk::connection::TalkSlot;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_world::{Character, World};
@@ -163,11 +164,11 @@ async fn mark_with_retries(
     outage_max: Duration,
 ) -> PortResult<MarkedLine> {
     let began = Instant::now();
-    let mut backoff = Backoff::new(line.id.0);
+    let mut backoff = Backoff::default();
     loop {
         match stretch::mark(parts, world, line).await {
             Err(error) if error.is_retryable() && began.elapsed() < outage_max => {
-                backoff.wait("mark").await
+                wait_to_retry("mark", &mut backoff).await
             }
             marked => return marked,
         }

@@ -53,7 +53,7 @@ pub async fn a_visit_keeps_a_guest(store: Arc<dyn Store>) {
 
 /// The line limit holds under concurrency, and resending a line doesn't count against it.
 pub async fn a_guest_says_ten_lines_and_becomes_an_account(store: Arc<dyn Store>) {
-    assert_eq!(store.predates_guests().await, Ok(false));
+    assert_eq!(store.keeps_guests_out().await, Ok(false));
     let id = AccountId(ann());
     let other = AccountId(ben());
     assert_eq!(store.add_guest(&guest(ann()), 1).await, Ok(true));

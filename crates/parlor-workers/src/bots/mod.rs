@@ -21,11 +21,12 @@ use futures::StreamExt;
 use parlor_engine::mechanics::bots::{Acknowledge, Bots};
 use parlor_model::process::dice::Roll;
 use parlor_model::{Dice, Name, Slug};
+use parlor_ports::backoff::Backoff;
 use parlor_ports::bus::Bus;
 use parlor_ports::directory::Lease;
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::lease::{HeldLease, LeaseTerm};
-use parlor_runtime::retry::Backoff;
+use parlor_runtime::retry::wait_to_retry;
 use parlor_services::bots::BotError;
 use parlor_services::director::{Director, DirectorError, StartRequest};
 use parlor_world::{Character, InboxKind, World};
@@ -198,7 +199,7 @@ impl BotsRole {
     async fn run_rounds(&mut self, cancel: &CancellationToken) -> PortResult<()> {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let mut backoff = Backoff::new(self.options.host);
+        let mut backoff = Backoff::default();
         let mut acted_at = Instant::now();
         let _lease_renewal = self.keep_lease();
         self.stop_acting = cancel.child_token();
@@ -216,12 +217,12 @@ impl BotsRole {
             let round = self.round(&mut acted_at, cancel);
             match cancel.run_until_cancelled(round).await {
                 None => return Ok(()),
-                Some(Ok(())) => backoff = Backoff::new(self.options.host),
+                Some(Ok(())) => backoff = Backoff::default(),
                 Some(Err(error)) if error.is_retryable() => {
                     tracing::warn!(world.name = %self.options.world, %error, "the bots are waiting to retry");
                     tokio::select! {
                         () = cancel.cancelled() => return Ok(()),
-                        () = backoff.wait("bots") => {}
+                        () = wait_to_retry("bots", &mut backoff) => {}
                     }
                 }
                 Some(Err(error)) => return Err(error),

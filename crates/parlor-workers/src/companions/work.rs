@@ -6,6 +6,7 @@ use metrics::{counter, histogram};
 use parlor_engine::companions::Agenda;
 use parlor_model::people::companion::DEFAULT_BATCH;
 use parlor_model::{AccountId, Clock, Slug};
+use parlor_ports::backoff::Backoff;
 use parlor_ports::companions::{
     BatchResult, BulkOutcome, ClaimedBatch, GenerationRun, RunStatus, RunTotals,
 };
@@ -22,7 +23,7 @@ use tokio::task::JoinSet;
 
 /// Pause before a worker tries again to claim batches that others may release.
 const RETRY_AFTER: Duration = Duration::from_millis(200);
-/// Longest pause after a failure.
+/// Longest pause between two tries.
 const PAUSE_MAX: Duration = Duration::from_secs(3);
 
 /// Registers the run counters at zero: Prometheus sees no increase in a counter that first appears with its first
@@ -104,13 +105,13 @@ impl RunWork {
     /// The loop of one worker.
     async fn work(self: Arc<Self>) -> PortResult<()> {
         let mut failing_since: Option<DateTime<Utc>> = None;
-        let mut pause = RETRY_AFTER;
+        let mut backoff = Backoff::default();
         loop {
             match self.process_part().await {
                 Ok(RunProgress::Finished) => return Ok(()),
                 Ok(RunProgress::Unfinished) => {
                     failing_since = None;
-                    pause = RETRY_AFTER;
+                    backoff = Backoff::default();
                 }
                 Err(error) if error.is_retryable() => {
                     let now = self.clock.now();
@@ -119,8 +120,7 @@ impl RunWork {
                         return Err(error);
                     }
                     tracing::warn!(%error, run.id = %self.run.id, "a part of the run failed, trying again");
-                    tokio::time::sleep(pause).await;
-                    pause = (pause * 2).min(PAUSE_MAX);
+                    tokio::time::sleep(backoff.next_wait()).await;
                 }
                 Err(error) => return Err(error),
             }

@@ -3,12 +3,12 @@
 use super::StepRunner;
 use async_trait::async_trait;
 use parlor_model::{Conversation, ConversationKind, Envelope, EventBody, Name, Slug};
+use parlor_ports::backoff::Backoff;
 use parlor_ports::store::SceneRecord;
-use parlor_runtime::retry::Backoff;
+use parlor_runtime::retry::wait_to_retry;
 use parlor_world::World;
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
-use uuid::Uuid;
 
 /// The characters and places that were removed from a world's file, or renamed.
 #[derive(Default)]
@@ -87,9 +87,9 @@ impl StepRunner {
 
     /// Retries the check until it succeeds: a failed lookup does not mean that a character has left.
     pub(crate) async fn refresh_cast_until_known(&self, world: &Slug) {
-        let mut backoff = Backoff::new(Uuid::nil());
+        let mut backoff = Backoff::default();
         while !self.look_for_newcomers(world).await {
-            backoff.wait("cast").await;
+            wait_to_retry("cast", &mut backoff).await;
         }
     }
 

@@ -4,9 +4,10 @@ use super::spans::CommitTiming;
 use super::{BatchItem, PendingResult, PreparedStep, Progress, StepResult, StepRunner, travel};
 use crate::traffic::Traffic;
 use parlor_model::{Effects, Guard, MessageKind};
+use parlor_ports::backoff::Backoff;
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::{PortResult, trace};
-use parlor_runtime::retry::Backoff;
+use parlor_runtime::retry::wait_to_retry;
 use parlor_telemetry::{exemplar, metric};
 use parlor_world::World;
 use std::sync::Arc;
@@ -207,13 +208,13 @@ impl StepRunner {
         what: &'static str,
         mut call: impl FnMut() -> F,
     ) -> T {
-        let mut backoff = Backoff::new(Uuid::nil());
+        let mut backoff = Backoff::default();
         loop {
             match call().await {
                 Ok(value) => return value,
                 Err(error) => {
                     tracing::warn!(call = what, %error, "the store does not answer, trying again");
-                    backoff.wait(what).await;
+                    wait_to_retry(what, &mut backoff).await;
                 }
             }
         }

@@ -1,9 +1,9 @@
 //! Parses topics from external text: a feed (RSS, Atom or JSON Feed), or TOML with `[[topics]]`.
 
 use anyhow::{Context, ensure};
-use parlor_import::markup::{attribute, unescaped, without_tags};
+use html_escape::decode_html_entities;
+use parlor_import::markup::{self, attribute, without_tags};
 use parlor_model::conversations::topic::Topic;
-use parlor_model::files::encoding;
 use quick_xml::NsReader;
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::name::ResolveResult;
@@ -15,8 +15,8 @@ const TOPIC_CHARS_MAX: usize = 200;
 /// Parses a feed, or TOML with `[[topics]]` as in a world file. An entry's first category takes precedence over
 /// `category`.
 pub fn topics_of(bytes: &[u8], category: Option<&str>) -> anyhow::Result<Vec<Topic>> {
-    let decoded = encoding::decode(bytes)?;
-    let text = decoded.text.trim_start();
+    let decoded = markup::decode(bytes)?;
+    let text = decoded.trim_start();
     let entries = match text.as_bytes().first() {
         Some(b'<') => entries_of_xml(text)?,
         Some(b'{') => entries_of_json(text)?,
@@ -204,7 +204,9 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
             }
             (Event::Text(words), Some(open)) => open.add(&words),
             (Event::CData(words), Some(open)) => open.add(&words),
-            (Event::GeneralRef(name), Some(open)) => open.add(&unescaped(&format!("&{};", &*name))),
+            (Event::GeneralRef(name), Some(open)) => {
+                open.add(&decode_html_entities(&format!("&{};", &*name)))
+            }
             (Event::Eof, _) => break,
             _ => {}
         }
@@ -217,7 +219,7 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
 /// Reduces a text to one line of bounded length without control characters; `None` if nothing is left. It also
 /// unescapes the text, because many feeds have titles that are escaped twice.
 pub fn tidy(text: &str) -> Option<String> {
-    let text = unescaped(text);
+    let text = decode_html_entities(text);
     let words: Vec<&str> = text
         .split(|c: char| c.is_whitespace() || c.is_control())
         .filter(|word| !word.is_empty())
@@ -297,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn a_feed_may_have_any_encoding() {
+    fn a_feed_is_read_in_the_encoding_that_it_declares() {
         let feed = b"<?xml version=\"1.0\" encoding=\"ISO-8859-1\"?><rss><item><title>Caf\xe9 am See</title></item></rss>";
         assert_eq!(texts(feed, None), [topic("Café am See", None)]);
         let feed = "<?xml version='1.0' encoding='UTF-16'?><rss><item><title>Café am See</title></item></rss>";

@@ -11,6 +11,7 @@ use parlor_accounts::{PASSWORD_CHARS_MAX, Passwords, objection};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute, plain, timestamp};
+use parlor_model::files::encoding::Utf8Reader;
 use parlor_model::people::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
 use parlor_model::process::cached::DataCache;
 use parlor_model::text::byte_size;
@@ -214,7 +215,7 @@ fn read_password(username: &Username) -> anyhow::Result<String> {
         .context("the terminal shows what is typed: pass the password through a pipe")?;
 
     let mut line = String::new();
-    let mut input = stdin.lock().take(PASSWORD_READ_MAX);
+    let mut input = Utf8Reader::new(stdin.lock().take(PASSWORD_READ_MAX));
     let read_result = input.read_line(&mut line);
     // The terminal is restored before a read error is reported.
     drop(hidden_input);
@@ -223,10 +224,7 @@ fn read_password(username: &Username) -> anyhow::Result<String> {
     }
     read_result.context("the password can't be read from standard input, which must be UTF-8")?;
 
-    // Editors and shells on Windows may write a byte order mark first.
-    let password = line
-        .trim_start_matches('\u{feff}')
-        .trim_end_matches(['\n', '\r']);
+    let password = line.trim_end_matches(['\n', '\r']);
     match objection(password, username.as_str()) {
         Some(reason) => bail!("{reason} (it is read from standard input)"),
         None => Ok(password.to_owned()),

@@ -12,7 +12,7 @@ use anyhow::{Context, bail};
 use chrono::{DateTime, Datelike, Days, NaiveDate, TimeDelta, Utc};
 use clap::Args;
 use parlor_console::ExitStatus;
-use parlor_console::bar::ProgressBar;
+use parlor_console::bar::progress_bar;
 use parlor_console::output::say;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::people::companion::DEFAULT_BATCH;
@@ -155,7 +155,7 @@ async fn simulate(
     people: &SimulatedPeople<'_>,
 ) -> anyhow::Result<()> {
     let days_since_start = |at: DateTime<Utc>| (at - period.start).num_days().unsigned_abs();
-    let bar = ProgressBar::new("days", 0..days_since_start(period.end), true);
+    let bar = progress_bar("days", 0..days_since_start(period.end), true);
     let mut previous_run_at = period.start;
     while let Some(due_at) = schedule
         .next_after(previous_run_at)
@@ -171,7 +171,7 @@ async fn simulate(
             people.look_after(evening).await?;
         }
         previous_run_at = due_at;
-        bar.draw(days_since_start(previous_run_at));
+        bar.set_position(days_since_start(previous_run_at));
     }
     Ok(())
 }

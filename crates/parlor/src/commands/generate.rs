@@ -4,7 +4,7 @@ use super::{named_account, open_store};
 use anyhow::{Context, bail};
 use clap::Args;
 use parlor_console::ExitStatus;
-use parlor_console::bar::{DRAWN_EVERY, ProgressBar};
+use parlor_console::bar::progress_bar;
 use parlor_console::output::say;
 use parlor_dialect::registry;
 use parlor_llm::UsageMeter;
@@ -375,17 +375,15 @@ async fn show_progress(
     mut batch_totals: mpsc::Receiver<RunTotals>,
     shows_bar: bool,
 ) {
-    let mut people_done = run.totals.accounts;
-    let bar = ProgressBar::new("people", people_done..run.planned, shows_bar);
-    let mut drawn_at: Option<Instant> = None;
+    let bar = progress_bar("people", run.totals.accounts..run.planned, shows_bar);
     while let Some(totals) = batch_totals.recv().await {
-        people_done += totals.accounts;
-        if drawn_at.is_none_or(|drawn_at| drawn_at.elapsed() >= DRAWN_EVERY) {
-            drawn_at = Some(Instant::now());
-            bar.draw(people_done);
-        }
+        bar.inc(totals.accounts);
     }
-    bar.finish(people_done);
+    // The bar stays as it is, also if the run was interrupted.
+    bar.abandon();
+    if !bar.is_hidden() {
+        eprintln!();
+    }
 }
 
 #[cfg(test)]

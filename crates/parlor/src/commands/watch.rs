@@ -7,7 +7,7 @@ use futures::StreamExt;
 use parlor_console::http::client_for;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
-use parlor_console::sse::{SseEvent, SseParser};
+use parlor_console::sse::{self, SseEvent};
 use parlor_console::{ExitStatus, reader};
 use parlor_model::conversations::pace::Pace;
 use parlor_model::text::server_url::redact;
@@ -150,13 +150,10 @@ impl WatchTarget {
         }
 
         *connected = true;
-        let mut bytes = response.bytes_stream();
-        let mut parser = SseParser::default();
-        while let Some(chunk) = bytes.next().await {
-            for event in parser.feed(&chunk?)? {
-                if self.print_event(event)? {
-                    return Ok(true);
-                }
+        let mut events = sse::events(response);
+        while let Some(event) = events.next().await {
+            if self.print_event(event?)? {
+                return Ok(true);
             }
         }
         Ok(false)

@@ -225,10 +225,9 @@ fn parlors_own_transcript_can_be_imported() {
 }
 
 #[test]
-fn a_guessed_encoding_and_date_order_are_reported() {
+fn a_guessed_date_order_is_reported() {
     let dir = dir();
-    let chat =
-        b"1/2/23, 09:00 - Zo\xeb: Gr\xfc\xdfe aus M\xfcnchen\n1/2/23, 09:01 - Ben: Hallo Zo\xeb\n";
+    let chat = "1/2/23, 09:00 - Zoë: Grüße aus München\n1/2/23, 09:01 - Ben: Hallo Zoë\n";
     fs::write(dir.path().join("chat.txt"), chat).unwrap();
     let output = parlor(dir.path(), &["dialect", "import", "chat.txt"]);
     assert!(
@@ -237,7 +236,6 @@ fn a_guessed_encoding_and_date_order_are_reported() {
         text(&output.stdout)
     );
     let notes = text(&output.stderr);
-    assert!(notes.contains("read as windows-1252"), "{notes}");
     assert!(notes.contains("the day or the month"), "{notes}");
 }
 
@@ -261,9 +259,12 @@ fn bad_input_gets_a_clear_error() {
             &["import", "cut.json"],
             "cut.json: line 2: the file is incomplete",
         ),
-        (&["import", "noise"], "this is not text"),
+        (&["import", "noise"], "noise: line 1 is not UTF-8 text"),
         (&["import", "missing.txt"], "'missing.txt' can't be read"),
-        (&["train", "noise", "--out", "x.markov"], "this is not text"),
+        (
+            &["train", "noise", "--out", "x.markov"],
+            "noise: line 1 is not UTF-8 text",
+        ),
         (
             &["train", "chat.txt", "--who", "Cid", "--out", "x.markov"],
             "nobody in it is called 'Cid'",

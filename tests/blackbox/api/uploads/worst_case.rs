@@ -105,7 +105,7 @@ async fn cards_and_lorebooks_take_memory_in_proportion_to_their_size() {
             CARD,
             archive(Deflated, &[("card.json", card_of_size(8_000_000))]),
             400,
-            "unpacks to more than 2 MiB",
+            "unpacks to more than 3 MiB",
         ),
         (LOREBOOK, book.into(), 200, "the rest are not used"),
     ])
@@ -181,7 +181,7 @@ async fn worst_case_worlds_are_refused_before_they_are_loaded() {
             WORLD,
             packed(Deflated, "", &card_of_size(60 * MIB)),
             422,
-            "more than 8 MiB together",
+            "more than 13 MiB together",
         ),
         (
             WORLD,

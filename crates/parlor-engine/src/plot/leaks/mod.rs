@@ -125,7 +125,7 @@ impl LeakSearch<'_> {
                 collect_strings(rules, &mut lines);
             }
             let file = dialect.text().and_then(Result::ok);
-            lines.extend(file.into_iter().flat_map(str::lines));
+            lines.extend(file.iter().flat_map(|text| text.lines()));
             self.warn_of_leaks(
                 &format!("a line of the dialect '{name}'"),
                 Anybody,

@@ -3,7 +3,7 @@
 use super::builder::{Edge, GraphBuilder, Nodes};
 use super::cells::weight;
 use super::starts_with_word;
-use parlor_import::markup::unescaped;
+use html_escape::decode_html_entities;
 
 const DEPTH_MAX: usize = 64;
 
@@ -85,7 +85,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
                 continue;
             }
             Some(GmlToken::Word(value)) => value.to_owned(),
-            Some(GmlToken::Text(value)) => unescaped(value).into_owned(),
+            Some(GmlToken::Text(value)) => decode_html_entities(value).into_owned(),
             _ => return Err(format!("the key '{key}' has no value")),
         };
 

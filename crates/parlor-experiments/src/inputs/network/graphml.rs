@@ -2,7 +2,8 @@
 
 use super::builder::{Edge, GraphBuilder, Nodes};
 use super::cells::weight;
-use parlor_import::markup::{attribute, unescaped};
+use html_escape::decode_html_entities;
+use parlor_import::markup::attribute;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 use std::collections::{HashMap, HashSet};
@@ -29,7 +30,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
             Event::CData(words) => document.add_to_label(&words),
             Event::GeneralRef(name) => {
                 let name = format!("&{};", &*name);
-                document.add_to_label(&unescaped(&name));
+                document.add_to_label(&decode_html_entities(&name));
             }
             Event::End(element) => document.end(element.local_name().as_ref()),
             Event::Eof => break,

@@ -3,7 +3,6 @@
 mod xlsx;
 
 use flate2::read::MultiGzDecoder;
-use parlor_model::files::encoding;
 use std::borrow::Cow;
 use std::io::Read;
 
@@ -62,15 +61,8 @@ impl<'a> FileText<'a> {
         if bytes.get(257..262) == Some(b"ustar") && bytes[..257].contains(&0) {
             return Err("this is a tar archive: unpack it, and name the file inside".to_owned());
         }
-        let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
-        let help = "save it as UTF-8 if letters look wrong";
-        let note = decoded
-            .encoding
-            .map(|name| (parlor_import::encoding_note(name), help));
-        Ok(Self {
-            text: decoded.text,
-            note,
-        })
+        let text = parlor_import::markup::decode(bytes).map_err(|error| error.to_string())?;
+        Ok(Self { text, note: None })
     }
 }
 

@@ -1,154 +1,102 @@
 //! The values of an Excel workbook's first sheet. A formula gives the result that was saved with it.
 
-use super::{FileText, check_size, damaged, unpack};
-use parlor_import::markup::{attribute, unescaped};
-use quick_xml::Reader;
-use quick_xml::events::{BytesStart, Event};
-use std::io::Cursor;
+use super::{FileText, UNPACKED_BYTES_MAX, check_size, damaged};
+use calamine::{Data, DataRef, Reader, Xlsx};
+use std::io::{self, Cursor, Read};
 use zip::ZipArchive;
 
-const WORKBOOK: &str = "xl/workbook.xml";
+const NO_WORKBOOK: &str =
+    "this is a zip archive, but no .xlsx: unpack it, or save the table as CSV";
+/// The number of columns that a sheet can have.
+const COLUMNS_MAX: u32 = 16_384;
 
 /// Converts the first sheet of a workbook to CSV, with a note if there are more sheets.
 pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
-    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
-
-    let workbook = read_part(&mut archive, WORKBOOK)?;
-    let mut sheets = Vec::new();
-    for_each_element(&workbook, &["sheet"], |sheet, _| {
-        sheets.extend(attribute(sheet, "name").zip(attribute(sheet, "r:id")));
-        Ok(())
-    })?;
-    let (name, id) = sheets
-        .first()
-        .ok_or("this is a zip archive, but no .xlsx: unpack it, or save the table as CSV")?;
-
-    let path = path_of_sheet(&read_part(&mut archive, "xl/_rels/workbook.xml.rels")?, id)?;
-    let strings = shared_strings(&read_part(&mut archive, "xl/sharedStrings.xml")?)?;
+    check_archive(bytes)?;
+    let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
+    let sheets = workbook.sheet_names();
+    let name = sheets.first().ok_or(NO_WORKBOOK)?;
 
     let note = format!(
         "only '{name}' is read, the first of {} sheets",
         sheets.len()
     );
     Ok(FileText {
-        text: as_csv(&read_part(&mut archive, &path)?, &strings)?.into(),
+        text: as_csv(&mut workbook, name)?.into(),
         note: (sheets.len() > 1).then_some((note, "move another to the front if that is meant")),
     })
 }
 
-/// Looks up a sheet's `id` in the workbook's relationships, and returns the sheet's path in the archive. The path is
-/// empty if the id is not listed.
-fn path_of_sheet(relationships: &str, id: &String) -> Result<String, String> {
-    let mut path = String::new();
-    for_each_element(relationships, &["Relationship"], |link, _| {
-        if attribute(link, "Id").as_ref() == Some(id) {
-            let target = attribute(link, "Target").unwrap_or_default();
-            path = format!("xl/{}", target.trim_start_matches("/xl/"));
-        }
-        Ok(())
-    })?;
-    Ok(path)
-}
+/// Checks that the archive is a workbook, and that no part of it unpacks to more than the limit. The sizes that an
+/// archive declares may be wrong, so each part is unpacked.
+fn check_archive(bytes: &[u8]) -> Result<(), String> {
+    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
+    archive
+        .index_for_name("xl/workbook.xml")
+        .ok_or(NO_WORKBOOK)?;
 
-/// Parses the workbook's list of texts, to which cells refer by index.
-fn shared_strings(xml: &str) -> Result<Vec<String>, String> {
-    let mut strings = Vec::new();
-    for_each_element(xml, &["si"], |_, text| {
-        strings.push(text);
-        Ok(())
-    })?;
-    Ok(strings)
-}
-
-/// The text of a file in the archive. A missing file is read as empty.
-fn read_part(archive: &mut ZipArchive<Cursor<&[u8]>>, path: &str) -> Result<String, String> {
-    match archive.by_name(path) {
-        Ok(file) => String::from_utf8(unpack(file)?).map_err(damaged),
-        Err(zip::result::ZipError::FileNotFound) => Ok(String::new()),
-        Err(error) => Err(damaged(error)),
+    let mut unpacked = 0;
+    for index in 0..archive.len() {
+        let part = archive.by_index(index).map_err(damaged)?;
+        let mut part = part.take(UNPACKED_BYTES_MAX as u64 + 1);
+        unpacked += io::copy(&mut part, &mut io::sink()).map_err(damaged)?;
+        check_size(usize::try_from(unpacked).unwrap_or(usize::MAX))?;
     }
+    Ok(())
 }
 
-/// Converts a sheet's XML to CSV in which every cell with a value is quoted. `strings` are the shared strings.
-fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
-    let mut csv = String::new();
-    let mut column = 0;
-    let mut width = 0;
-    for_each_element(sheet, &["row", "c"], |cell, text| {
-        if cell.local_name().as_ref() == "row" {
-            // The row has ended. Empty cells are not in the file, so it is padded to the widest row so far.
-            width = column.max(width);
-            csv += &",".repeat(width - column);
-            // Every cell ends in a comma, and the last one is removed.
-            csv.truncate(csv.strip_suffix(',').unwrap_or(&csv).len());
-            csv.push('\n');
-            column = 0;
-        } else {
-            let text = match attribute(cell, "t").as_deref() {
-                // A cell of this type holds an index into the shared strings.
-                Some("s") => text
-                    .parse()
-                    .ok()
-                    .and_then(|index: usize| strings.get(index))
-                    .unwrap_or(&text),
-                _ => &text,
-            };
-            let gap = column_of(cell).saturating_sub(column + 1);
-            csv += &format!("{}\"{}\",", ",".repeat(gap), text.replace('"', "\"\""));
-            column += gap + 1;
+/// Converts a sheet to CSV in which every cell with a value is quoted. The cells are read one by one, because the
+/// rectangle around a few of them can be huge.
+fn as_csv(workbook: &mut Xlsx<Cursor<&[u8]>>, sheet: &str) -> Result<String, String> {
+    let mut cells = workbook.worksheet_cells_reader(sheet).map_err(damaged)?;
+    let mut csv = SheetCsv::default();
+    while let Some(cell) = cells.next_cell().map_err(damaged)? {
+        let (row, column) = cell.get_position();
+        let text = match cell.get_value() {
+            DataRef::Empty => continue,
+            DataRef::Bool(value) => u8::from(*value).to_string(),
+            value => Data::from(value.clone()).to_string(),
+        };
+        while csv.row < row {
+            csv.end_row()?;
         }
-        check_size(csv.len())
-    })?;
-    Ok(csv)
+        csv.add(column.min(COLUMNS_MAX), &text)?;
+    }
+    csv.end_row()?;
+    Ok(csv.text)
 }
 
-/// Returns a cell's column number (28 for `AB7`), or 0 if the cell has no reference.
-fn column_of(cell: &BytesStart<'_>) -> usize {
-    let reference = attribute(cell, "r").unwrap_or_default();
-    reference
-        .bytes()
-        .take_while(u8::is_ascii_uppercase)
-        .take(3)
-        .fold(0, |column, letter| {
-            column * 26 + usize::from(letter - b'A') + 1
-        })
+/// A sheet has no empty cells and rows, so they are filled in. A row keeps its number, for messages.
+#[derive(Default)]
+struct SheetCsv {
+    text: String,
+    row: u32,
+    /// The column of the latest cell, if this row has one.
+    column: Option<u32>,
+    /// The last column of the widest row so far.
+    last_column: u32,
 }
 
-/// Calls `visit` at the end of each element with one of these names, passing the values and texts that it contains.
-fn for_each_element(
-    xml: &str,
-    names: &[&str],
-    mut visit: impl FnMut(&BytesStart<'_>, String) -> Result<(), String>,
-) -> Result<(), String> {
-    let mut reader = Reader::from_str(xml);
-    reader.config_mut().expand_empty_elements = true;
-    let mut open_elements = Vec::new();
-    let mut text = String::new();
-    let mut is_value = false;
-    loop {
-        match reader.read_event().map_err(damaged)? {
-            // Skip the pronunciation hints of Japanese text.
-            Event::Start(element) if element.local_name().as_ref() == "rPh" => {
-                reader.read_to_end(element.name()).map_err(damaged)?;
-            }
-            Event::Start(element) if names.contains(&element.local_name().as_ref()) => {
-                if open_elements.len() == names.len() {
-                    return Err(damaged("its cells are nested"));
-                }
-                open_elements.push(element);
-            }
-            Event::Start(element) => is_value = matches!(element.local_name().as_ref(), "v" | "t"),
-            Event::Text(words) if is_value => text += &words,
-            Event::GeneralRef(name) if is_value => text += &unescaped(&format!("&{};", &*name)),
-            Event::End(end) => {
-                is_value = false;
-                if let Some(element) = open_elements.pop_if(|element| element.name() == end.name())
-                {
-                    visit(&element, std::mem::take(&mut text))?;
-                }
-            }
-            Event::Eof => return Ok(()),
-            _ => {}
+impl SheetCsv {
+    fn add(&mut self, column: u32, value: &str) -> Result<(), String> {
+        self.move_to(column);
+        self.text.extend(["\"", &value.replace('"', "\"\""), "\""]);
+        self.last_column = self.last_column.max(column);
+        check_size(self.text.len())
+    }
+
+    fn end_row(&mut self) -> Result<(), String> {
+        if self.column.is_some() {
+            self.move_to(self.last_column);
         }
+        self.text.push('\n');
+        self.row += 1;
+        self.column = None;
+        check_size(self.text.len())
+    }
+
+    fn move_to(&mut self, column: u32) {
+        let commas = column.saturating_sub(self.column.replace(column).unwrap_or(0));
+        self.text.extend(std::iter::repeat_n(',', commas as usize));
     }
 }

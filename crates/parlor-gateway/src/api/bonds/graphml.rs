@@ -73,10 +73,7 @@ fn escaped(name: &str) -> String {
         |c: char| c.is_control() || c == '\u{fffe}' || c == '\u{ffff}',
         " ",
     );
-    name.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
+    html_escape::encode_double_quoted_attribute(&name).into_owned()
 }
 
 #[cfg(test)]

@@ -27,7 +27,6 @@ pub(crate) struct DirectoryQuery {
     /// Only bots whose names begin with this.
     name: Option<String>,
     /// The `nextCursor` of the previous page: a name.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]

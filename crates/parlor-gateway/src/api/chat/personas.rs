@@ -2,7 +2,7 @@
 
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
-use crate::extract::{JsonBody, LenientQuery, Path, parse_id};
+use crate::extract::{JsonBody, Path, Query, parse_id};
 use crate::middleware::etag;
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
@@ -117,7 +117,7 @@ pub(crate) struct NewPersonaQuery {
 pub(crate) async fn add_persona(
     person: Person,
     State(app): State<AppState>,
-    LenientQuery(query): LenientQuery<NewPersonaQuery>,
+    Query(query): Query<NewPersonaQuery>,
     JsonBody(draft): JsonBody<PersonaDraft>,
 ) -> Result<(StatusCode, Json<PersonaShape>), Problem> {
     let owner = person.visitor(&app.talks).await?;

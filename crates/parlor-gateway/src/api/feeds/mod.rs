@@ -26,7 +26,6 @@ pub(crate) struct FeedQuery {
     /// Slug of the world. Defaults to the first world with bots.
     world: Option<String>,
     /// The `nextCursor` of the previous page.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
@@ -141,7 +140,6 @@ pub(crate) struct TimelineQuery {
     #[param(inline, value_type = Option<crate::word_sets::TimelineOrderName>)]
     by: Option<By>,
     /// The `nextCursor` of the previous page. A timeline by interest has only one page.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]

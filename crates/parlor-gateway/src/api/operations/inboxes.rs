@@ -70,7 +70,6 @@ pub(crate) struct InboxesQuery {
     /// Only inboxes whose names contain this.
     name: Option<String>,
     /// The `nextCursor` of the previous page.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]

@@ -14,7 +14,7 @@ use crate::api::talk::state::{TalkHandlerState, TalkPath};
 use crate::api::{page_limit, parse_cursor};
 use crate::auth::Person;
 use crate::described::IntoParams;
-use crate::extract::{JsonBody, LenientQuery, Query};
+use crate::extract::{JsonBody, Query};
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -97,7 +97,7 @@ pub(crate) struct RoomListQuery {
 pub(crate) async fn list_rooms(
     person: Person,
     State(app): State<AppState>,
-    LenientQuery(query): LenientQuery<RoomListQuery>,
+    Query(query): Query<RoomListQuery>,
 ) -> Result<Json<RoomList>, Problem> {
     let account = person.account.0;
     let includes_chats = query.chats == Some(true);

@@ -17,7 +17,7 @@ use super::shapes::RoomShape;
 use super::state::{LinePath, RouteFamily, TalkHandlerState, TalkPath};
 use super::stream;
 use crate::auth::Person;
-use crate::extract::{JsonBody, LenientQuery, Query};
+use crate::extract::{JsonBody, Query};
 use crate::problem::Problem;
 use crate::ws::client_frame::{edit_scope, frame_for_text, regeneration};
 use crate::ws::line::{LineShape, RoomLineShape};
@@ -179,7 +179,7 @@ pub(crate) async fn change_line(
     person: Person,
     State(state): State<TalkHandlerState>,
     LinePath(path, line_id): LinePath,
-    LenientQuery(query): LenientQuery<EditQuery>,
+    Query(query): Query<EditQuery>,
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Response, Problem> {
     let edit = TalkCommand::edit(
@@ -207,7 +207,7 @@ pub(crate) async fn delete_line(
     person: Person,
     State(state): State<TalkHandlerState>,
     LinePath(path, line): LinePath,
-    LenientQuery(query): LenientQuery<EditQuery>,
+    Query(query): Query<EditQuery>,
 ) -> Result<StatusCode, Problem> {
     let delete = TalkCommand::edit(line, LineEdit::Delete, edit_scope(query.keep_branches));
     run_command(&state, &person, path, delete).await?;

@@ -77,7 +77,6 @@ pub(crate) struct JourneyQuery {
     #[param(inline, value_type = Option<crate::word_sets::RunsName>)]
     runs: Option<String>,
     /// The `nextCursor` of the previous page.
-    #[serde(alias = "after")]
     cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]

@@ -68,7 +68,7 @@ proptest! {
         persona in r#"[\p{L}\p{N}"\\ .,\n😀]{0,60}[\p{L}]"#,
         greeting in r#"[\p{L}*" !\n]{0,60}[\p{L}]"#,
         scenario in r"[\p{L} ]{0,20}[\p{L}]",
-        encoding in 0..5,
+        encoding in 0..4,
     ) {
         let somebody = Somebody { name, persona, greeting, scenario };
         for (program, json) in somebody.written() {
@@ -99,8 +99,7 @@ fn encoded(text: &str, how: i32) -> Vec<u8> {
         0 => text.into(),
         1 => format!("\u{feff}\r\n{text}\r\n").into(),
         2 => units(&[0xff, 0xfe], u16::to_le_bytes),
-        3 => units(&[0xfe, 0xff], u16::to_be_bytes),
-        _ => units(&[], u16::to_le_bytes),
+        _ => units(&[0xfe, 0xff], u16::to_be_bytes),
     }
 }
 

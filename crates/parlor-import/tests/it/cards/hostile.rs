@@ -24,7 +24,7 @@ fn a_file_without_a_card_gives_a_clear_error() {
     assert!(error(b"{").contains("JSON can't be read"));
     assert!(error(b"{}").contains("no name"));
     assert!(error(br#"{"name":"  "}"#).contains("no name"));
-    assert!(error(b"{\"name\":\"\xff\"}").contains("not UTF-8 from byte 9"));
+    assert!(error(b"{\"name\":\"\xff\"}").contains("line 1 is not UTF-8 text"));
     assert_eq!(error(&png(&[])), CardError::PngWithoutCard.to_string());
     assert!(error(&charx(&[("readme.txt", b"hi")])).contains("'card.json': there is no such file"));
 }

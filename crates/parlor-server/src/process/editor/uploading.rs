@@ -186,11 +186,13 @@ fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
 
     // Decoding can at most halve the length.
     check_length(bytes.len() / 2)?;
-    let text = encoding::decode(bytes)
-        .ok()
-        .map(|decoded| decoded.text.into_owned())
-        .filter(|text| !text.contains('\0'))
-        .unwrap_or_default();
+    let text = match encoding::decode(bytes) {
+        Ok(text) => text.into_owned(),
+        Err(error) if encoding::skim(bytes).contains("[world]") => {
+            return Err(EditorError::Unusable(format!("{UNUSABLE}: {error}")));
+        }
+        Err(_) => String::new(),
+    };
     check_size(&text)?;
     // A text with very many mistakes has no readable part, and the check explains them.
     if !text.contains("[world]") && located::readable_part(&text).get("world").is_none() {

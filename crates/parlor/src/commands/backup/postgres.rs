@@ -4,6 +4,7 @@
 use anyhow::{Context, bail};
 use parlor_model::SystemClock;
 use parlor_model::process::container;
+use parlor_model::text::percent_decoded;
 use parlor_model::text::server_url::{ServerUrl, UnreadableUrl};
 use parlor_ports::store::StoreAdmin;
 use parlor_store_postgres::{PostgresOptions, PostgresStore, without_schema};
@@ -145,24 +146,7 @@ fn without_password(store: &str) -> Result<(String, Option<String>), UnreadableU
     // A password among the parameters overrides the one before the host.
     let before_host = url.password.take();
     let password = url.take_parameter("password").or(before_host);
-    Ok((url.to_string(), password.map(unescape)))
-}
-
-/// Decodes a URL's percent escapes.
-fn unescape(text: &str) -> String {
-    let mut bytes = Vec::new();
-    let mut rest = text.as_bytes();
-    while let [first, tail @ ..] = rest {
-        let decoded = match (first, tail) {
-            (b'%', [a, b, ..]) => std::str::from_utf8(&[*a, *b])
-                .ok()
-                .and_then(|hex| u8::from_str_radix(hex, 16).ok()),
-            _ => None,
-        };
-        bytes.push(decoded.unwrap_or(*first));
-        rest = if decoded.is_some() { &tail[2..] } else { tail };
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    Ok((url.to_string(), password.map(percent_decoded)))
 }
 
 #[cfg(test)]

@@ -24,9 +24,7 @@ pub(super) fn read(argument: &str) -> anyhow::Result<DraftSource> {
     if path.is_file() {
         let bytes = parlor_world_files::read_at_most(path, SOURCE_BYTES_MAX as u64)
             .context("a draft reads about 50,000 characters of a story at most")?;
-        let text = encoding::decode(&bytes)
-            .with_context(|| unreadable(path))?
-            .text;
+        let text = encoding::decode(&bytes).with_context(|| unreadable(path))?;
         return Ok(DraftSource {
             text: text.into_owned(),
             file_stem: path

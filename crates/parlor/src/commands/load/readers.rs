@@ -4,7 +4,7 @@ use super::LoadArgs;
 use anyhow::{Context, bail};
 use futures::StreamExt;
 use parking_lot::Mutex;
-use parlor_console::sse::SseParser;
+use parlor_console::sse;
 use parlor_model::text::server_url::redact;
 use reqwest::Url;
 use serde_json::Value;
@@ -98,27 +98,20 @@ async fn read(
     counters: Arc<ReaderCounters>,
     end_notifier: Option<watch::Sender<u64>>,
 ) {
-    let mut bytes = answer.bytes_stream();
-    let mut parser = SseParser::default();
-    while let Some(Ok(chunk)) = bytes.next().await {
-        let Ok(events) = parser.feed(&chunk) else {
-            break;
-        };
-        let count = events.len() as u64;
-        counters.events.fetch_add(count, Ordering::Relaxed);
+    let mut events = sse::events(answer);
+    while let Some(Ok(event)) = events.next().await {
+        counters.events.fetch_add(1, Ordering::Relaxed);
         let Some(end_notifier) = &end_notifier else {
             continue;
         };
 
-        for event in events {
-            if event.kind == "message" {
-                counters.messages.fetch_add(1, Ordering::Relaxed);
-            } else if event.kind == "conversation.closed" {
-                let data: Value = serde_json::from_str(&event.data).unwrap_or_default();
-                if let Some(id) = data["id"].as_str() {
-                    counters.ended.lock().insert(id.to_owned());
-                    end_notifier.send_modify(|count| *count += 1);
-                }
+        if event.kind == "message" {
+            counters.messages.fetch_add(1, Ordering::Relaxed);
+        } else if event.kind == "conversation.closed" {
+            let data: Value = serde_json::from_str(&event.data).unwrap_or_default();
+            if let Some(id) = data["id"].as_str() {
+                counters.ended.lock().insert(id.to_owned());
+                end_notifier.send_modify(|count| *count += 1);
             }
         }
     }

@@ -226,7 +226,7 @@ fn a_malformed_file_is_rejected_with_the_reason_and_line() {
             b"target,weight\nann,1.5\nbo,2\n",
             "name the column of the followers 'source'",
         ),
-        (b"\0\xff\xfe\x00\x01", "this is not text"),
+        (b"\0\xff\xfe\x00\x01", "line 1 is not UTF-8 text"),
         (b"", "fewer than two"),
         (b"{\"nodes\": []}", "this is JSON"),
         (b"<rss/>", "not GraphML"),
@@ -461,15 +461,28 @@ fn gzip_and_excel_are_unpacked() {
     gzip.write_all(b"a&b,7\n").unwrap();
     let mut xlsx = zip::ZipWriter::new(Cursor::new(Vec::new()));
     for (path, xml) in [
-        ("xl/workbook.xml", "<sheet name='Ties' r:id='r1'/>"),
+        (
+            "_rels/.rels",
+            "<Relationships><Relationship Id='r0' Target='xl/workbook.xml' \
+             Type='http://schemas.openxmlformats.org/officeDocument/2006/relationships/officeDocument'/></Relationships>",
+        ),
+        (
+            "xl/workbook.xml",
+            "<workbook><sheets><sheet name='Ties' r:id='r1'/></sheets></workbook>",
+        ),
         (
             "xl/_rels/workbook.xml.rels",
-            "<Relationship Id='r1' Target='one.xml'/>",
+            "<Relationships><Relationship Id='r1' Target='worksheets/one.xml' \
+             Type='http://schemas.openxmlformats.org/officeDocument/2006/relationships/worksheet'/></Relationships>",
         ),
-        ("xl/sharedStrings.xml", "<si><t>a&amp;</t><t>b</t></si>"),
         (
-            "xl/one.xml",
-            "<row><c r='A1' t='s'><v>0</v></c><c r='B1'><f>3+4</f><v>7</v></c></row>",
+            "xl/sharedStrings.xml",
+            "<sst><si><r><t>a&amp;</t></r><r><t>b</t></r></si></sst>",
+        ),
+        (
+            "xl/worksheets/one.xml",
+            "<worksheet><sheetData><row r='2'><c r='A2' t='s'><v>0</v></c><c r='B2'><f>3+4</f><v>7</v></c></row>\
+             </sheetData></worksheet>",
         ),
     ] {
         xlsx.start_file(path, zip::write::SimpleFileOptions::default())

@@ -7,7 +7,7 @@ use crate::api::catalogue::parse_card;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
 use crate::described::{IntoParams, ToSchema};
-use crate::extract::{LenientQuery, Path};
+use crate::extract::{Path, Query};
 use crate::problem::Problem;
 use crate::responses::LargeRead;
 use crate::state::AppState;
@@ -168,7 +168,7 @@ pub(crate) struct AddCardQuery {
     ))]
 pub(crate) async fn add_card(
     author: CardAuthor,
-    LenientQuery(query): LenientQuery<AddCardQuery>,
+    Query(query): Query<AddCardQuery>,
     request: Request,
 ) -> Result<Response, Problem> {
     let CardAuthor { person, app, .. } = &author;
@@ -302,7 +302,7 @@ pub(crate) async fn download_card(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
-    LenientQuery(query): LenientQuery<DownloadQuery>,
+    Query(query): Query<DownloadQuery>,
     _: LargeRead,
 ) -> Result<Response, Problem> {
     let (world, character) = find_owned(&person, &app, &id)?;

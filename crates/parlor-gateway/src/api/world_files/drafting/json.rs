@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) struct DraftingRequest {
     /// A sentence or a story. It is never taken for the name of a file.
     text: Option<String>,
-    /// Instead of `text`: the bytes of a text file in any encoding, in Base64.
+    /// Instead of `text`: the bytes of a text file, UTF-8 or UTF-16, in Base64.
     file: Option<String>,
     /// Draft a mystery that is proved to be solvable.
     #[serde(default)]
@@ -47,7 +47,7 @@ impl TryFrom<DraftingRequest> for DraftOptions {
                     .map_err(|_| unusable("'file' is not Base64"))?;
                 let decoded = encoding::decode(&bytes)
                     .map_err(|why| unusable(format!("the story can't be read: {why}")))?;
-                decoded.text.into_owned()
+                decoded.into_owned()
             }
             _ => return Err(unusable("give either 'text' or 'file'")),
         };
