@@ -4,7 +4,6 @@ The pages are written to be read in the repository, so they link to files and di
 """
 
 import json
-import os
 import re
 import shutil
 import sys

@@ -115,8 +115,13 @@ impl DialectCheck<'_> {
         } else {
             "model"
         };
+        let file = self.table.file.as_deref();
+        let in_file = file.map_or_else(String::new, |file| format!(" in '{}'", shorten(file)));
         for sentence in (entry.check)(spec) {
-            self.report(key, format!("dialect '{}': {sentence}", shorten(self.name)));
+            self.report(
+                key,
+                format!("dialect '{}'{in_file}: {sentence}", shorten(self.name)),
+            );
         }
     }
 

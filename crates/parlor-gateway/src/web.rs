@@ -29,7 +29,7 @@ static BUILT_PAGE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../web/di
 
 const INDEX_PATH: &str = "/index.html";
 /// Files under this path have a content hash in their names.
-const HASHED_PREFIX: &str = "/assets/";
+pub(crate) const HASHED_PREFIX: &str = "/assets/";
 /// Paths for programs, which a page would only mislead.
 const API_PATHS: [&str; 6] = [
     "/api",

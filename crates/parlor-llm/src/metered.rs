@@ -34,7 +34,7 @@ impl UsageMeter {
     /// Wraps `model` so that its calls count against the budget of `world`.
     pub fn metered(self: &Arc<Self>, model: Arc<dyn Model>, world: &World) -> Arc<dyn Model> {
         Arc::new(MeteredModel {
-            needs_default_limit: !model.habits().is_local && limits_of(world).is_unlimited(),
+            has_world_limit: !limits_of(world).is_unlimited(),
             model,
             world: world.name.clone(),
             budget: self.budget_of(world),
@@ -48,8 +48,8 @@ struct MeteredModel {
     model: Arc<dyn Model>,
     world: Slug,
     budget: Arc<BudgetShares>,
-    /// True for a hosted model in a world that sets no daily limit.
-    needs_default_limit: bool,
+    /// True if the world sets a daily limit, which replaces the default one for hosted models.
+    has_world_limit: bool,
     meter: Arc<UsageMeter>,
 }
 
@@ -134,8 +134,10 @@ impl MeteredModel {
         tokens_in: u64,
     ) -> Result<CallTickets<'_>, ModelError> {
         let share = BudgetShare::of(request);
+        // That a local server forwards a model to a hosted one is learnt only when the model is first used.
+        let needs_default_limit = !self.has_world_limit && !self.model.habits().is_local;
         let budgets: Vec<_> = std::iter::once(&*self.budget)
-            .chain(self.meter.server_budget(self.needs_default_limit))
+            .chain(self.meter.server_budget(needs_default_limit))
             .flat_map(|budgets| budgets.paying_for(share))
             .collect();
         // This runs at most twice: with the full reasoning budget, and then with the smallest.

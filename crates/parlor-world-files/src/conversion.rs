@@ -5,6 +5,7 @@ use super::own::OwnWorlds;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use parlor_import::markup;
 use parlor_os::private;
+use std::borrow::Cow;
 use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
@@ -48,20 +49,77 @@ fn convert_below(dir: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// A stored file in UTF-8, or `None` if it can be read as it is. Pictures, archives and models all have zero bytes.
+/// A stored file in UTF-8, or `None` if it can be read as it is, or is no text.
 pub fn to_utf_8(bytes: &[u8]) -> Option<Vec<u8>> {
-    if bytes.contains(&0) || markup::decode(bytes).is_ok() {
-        return None;
+    if markup::decode(bytes).is_ok() {
+        None
+    } else if bytes.contains(&0) {
+        from_text_with_zeros(bytes).map(String::into_bytes)
+    } else {
+        Some(from_code_page(bytes).into_bytes())
     }
+}
+
+/// The lines that are UTF-8 stay as they are, because a file may have only a few others.
+fn from_code_page(bytes: &[u8]) -> String {
+    let lines = bytes.split_inclusive(|byte| *byte == b'\n');
+    let others: Vec<_> = lines
+        .clone()
+        .filter(|line| str::from_utf8(line).is_err())
+        .collect();
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
-    detector.feed(bytes, true);
-    let (text, ..) = detector.guess(None, Utf8Detection::Deny).decode(bytes);
-    Some(text.into_owned().into_bytes())
+    detector.feed(&others.concat(), true);
+    let code_page = detector.guess(None, Utf8Detection::Deny);
+    lines
+        .map(|line| str::from_utf8(line).map_or_else(|_| code_page.decode(line).0, Cow::Borrowed))
+        .collect()
+}
+
+/// Reads UTF-16 without its mark, or UTF-8 with a stray zero. Pictures, archives and models have zero bytes too, but
+/// other control characters however they are read.
+fn from_text_with_zeros(bytes: &[u8]) -> Option<String> {
+    let as_utf_8 = str::from_utf8(bytes).ok();
+    let readings = [
+        String::from_utf16le(bytes).ok(),
+        String::from_utf16be(bytes).ok(),
+    ];
+    // In the wrong order of bytes, and for a text that is not UTF-16, hardly any character is ASCII.
+    let as_utf_16 = readings
+        .into_iter()
+        .flatten()
+        .find(|text| text.chars().filter(char::is_ascii).count() * 20 > text.chars().count());
+    as_utf_16
+        .or_else(|| as_utf_8.map(|text| text.replace('\0', " ")))
+        .filter(|text| !text.contains(|c: char| c.is_control() && !c.is_whitespace()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn what_was_readable_keeps_its_letters() {
+        let chat = "Ann: Grüße 😀\nBo: привет, café\n";
+        let damaged = [chat.as_bytes(), b"Bo: gr\xfc\xdf sch\xf6n\n"].concat();
+        let cases: [(Vec<u8>, &str); 4] = [
+            (damaged, &format!("{chat}Bo: grüß schön\n")),
+            (
+                chat.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+                chat,
+            ),
+            (
+                chat.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+                chat,
+            ),
+            (
+                "Ann: Grüße\nBo: y\0o, and how are you today?\n".into(),
+                "Ann: Grüße\nBo: y o, and how are you today?\n",
+            ),
+        ];
+        for (bytes, text) in cases {
+            assert_eq!(to_utf_8(&bytes).as_deref(), Some(text.as_bytes()), "{text}");
+        }
+    }
 
     #[test]
     fn a_stored_worlds_texts_are_converted_once_and_other_files_stay() {

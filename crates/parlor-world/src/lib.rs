@@ -336,7 +336,7 @@ impl DialectSpec {
     /// Fails if the file is not text, with a sentence that says where.
     pub fn text(&self) -> Option<Result<std::borrow::Cow<'_, str>, String>> {
         let text = parlor_model::files::encoding::decode(self.source.as_deref()?);
-        Some(text.map_err(|error| format!("in its file, {error}")))
+        Some(text.map_err(|error| error.to_string()))
     }
 }
 

@@ -15,7 +15,8 @@ const MARKS_MAX: usize = 30_000;
 pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
     // Decoding may triple the size, so no more is decoded than is needed to recognise a character.
     let start = &bytes[..bytes.len().min(limits::JSON_BYTES_MAX)];
-    if !is_character(&encoding::skim(start)) {
+    // Without its zeros, UTF-16 that lacks its mark is recognised, and gets the right message below.
+    if !is_character(&encoding::skim(start).replace('\0', "")) {
         return Err(CardError::Unknown);
     }
     limits::check("the character's YAML", bytes.len(), limits::JSON_BYTES_MAX)?;

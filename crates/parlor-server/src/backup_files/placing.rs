@@ -66,6 +66,7 @@ impl StagedFiles {
             add_missing(&from, &to, DirectoryMerge::ByEntry, &mut notes)
                 .with_context(|| unwritable(&to))?;
         }
+        parlor_world_files::conversion::convert_own_worlds(&self.data_dir);
         Ok(notes)
     }
 

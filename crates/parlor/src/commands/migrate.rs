@@ -29,6 +29,9 @@ pub(crate) struct MigrateArgs {
 /// Applies pending migrations and declares the inboxes of `worlds`. With `check` it only reports what is pending;
 /// with `take_over` the inboxes may have belonged to another store. Safe to run twice, even concurrently.
 pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<ExitStatus> {
+    if !args.check {
+        parlor_world_files::conversion::convert_own_worlds(&config.settings.data_dir);
+    }
     let worlds = parlor_world_files::load_all(&args.worlds)?;
     let worlds = config.settings.bus_prefix.on(worlds);
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);

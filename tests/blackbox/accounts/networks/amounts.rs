@@ -142,7 +142,7 @@ async fn a_network_that_has_stored_its_amount_still_reads_and_signs_in() {
 }
 
 #[tokio::test]
-async fn a_network_past_its_rate_still_gets_help_and_probes() {
+async fn a_network_past_its_rate_still_gets_help_and_probes_and_signs_in() {
     let house = OpenHouse::start("friends", &[(RATE, "5")]).await;
     let get = |address, path| Api::send(house.request_from(address, Method::GET, path));
     for _ in 0..5 {
@@ -156,6 +156,16 @@ async fn a_network_past_its_rate_still_gets_help_and_probes() {
         get("2001:db8::2", path).await.expect(200);
     }
     get("2001:db8:0:1::1", "/api/worlds").await.expect(200);
+
+    Signed::up(&house.api, "ann").await;
+    let password = json!({"username": "ann", "password": Signed::PASSWORD});
+    house
+        .post_from("2001:db8::2", "/session", &password)
+        .await
+        .expect(200);
+    let page = house.api.get("/").await.text;
+    let script = page.split('"').find(|part| part.starts_with("/assets/"));
+    get("2001:db8::2", script.unwrap()).await.expect(200);
 }
 
 #[tokio::test]

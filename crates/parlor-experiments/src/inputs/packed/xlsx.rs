@@ -7,6 +7,8 @@ use zip::ZipArchive;
 
 const NO_WORKBOOK: &str =
     "this is a zip archive, but no .xlsx: unpack it, or save the table as CSV";
+/// From here on, a float no longer holds every whole number.
+const INEXACT_FROM: f64 = (1_u64 << 53) as f64;
 /// The number of columns that a sheet can have.
 const COLUMNS_MAX: u32 = 16_384;
 
@@ -55,6 +57,10 @@ fn as_csv(workbook: &mut Xlsx<Cursor<&[u8]>>, sheet: &str) -> Result<String, Str
         let text = match cell.get_value() {
             DataRef::Empty => continue,
             DataRef::Bool(value) => u8::from(*value).to_string(),
+            // Written with its exponent, such a number is recognised as an id that has lost its last digits.
+            DataRef::Float(number) if number.abs() >= INEXACT_FROM => {
+                format!("{number:e}").replace('e', "e+")
+            }
             value => Data::from(value.clone()).to_string(),
         };
         while csv.row < row {
@@ -66,7 +72,7 @@ fn as_csv(workbook: &mut Xlsx<Cursor<&[u8]>>, sheet: &str) -> Result<String, Str
     Ok(csv.text)
 }
 
-/// A sheet has no empty cells and rows, so they are filled in. A row keeps its number, for messages.
+/// A sheet has no empty cells and rows, so they are filled in.
 #[derive(Default)]
 struct SheetCsv {
     text: String,

@@ -15,6 +15,7 @@ use crate::middleware::deadline::RequestProgress;
 use crate::open_count::{OpenCount, network_caller};
 use crate::operator::{Ops, is_from_here};
 use crate::problem::Problem;
+use crate::web::HASHED_PREFIX;
 use axum::extract::{MatchedPath, Request, State};
 use axum::http::request::Parts;
 use axum::http::{Method, StatusCode, header};
@@ -30,6 +31,9 @@ use uuid::Uuid;
 
 /// A load balancer's probes must not depend on what the callers behind it do.
 const PROBES: [&str; 2] = ["/health", "/ready"];
+/// A network that is past its rate is told to sign in, so these don't count towards it. Wrong passwords have a limit of
+/// their own.
+const SIGN_IN_ROUTES: [&str; 3] = ["/login", "/token", "/session"];
 /// The routes whose bodies are not counted, although they are posted to. Signing in must work on a full disk, and the
 /// others store nothing, or tell the allowance themselves.
 const UNCOUNTED_ROUTES: [&str; 11] = [
@@ -143,12 +147,15 @@ pub(crate) async fn limit_networks(
     parts.extensions.insert(caller.clone());
     let may_store = [Method::POST, Method::PUT, Method::PATCH].contains(&parts.method)
         && !UNCOUNTED_ROUTES.contains(&route);
+    let leads_to_sign_in =
+        SIGN_IN_ROUTES.contains(&route) || parts.uri.path().starts_with(HASHED_PREFIX);
     let progress = parts.extensions.get::<RequestProgress>().cloned();
     let request = Request::from_parts(parts, body);
     match caller.standing {
         // An account has slots and a quota of its own, and a refused line of its talks may need help.
         CallerStanding::Account(_) | CallerStanding::Guest => return Ok(next.run(request).await),
         CallerStanding::Key => {}
+        CallerStanding::Nobody if leads_to_sign_in => {}
         CallerStanding::Nobody => gate.count_request(caller.network).await?,
     }
 

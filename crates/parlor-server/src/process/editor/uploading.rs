@@ -188,7 +188,7 @@ fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
     check_length(bytes.len() / 2)?;
     let text = match encoding::decode(bytes) {
         Ok(text) => text.into_owned(),
-        Err(error) if encoding::skim(bytes).contains("[world]") => {
+        Err(error) if encoding::skim(bytes).replace('\0', "").contains("[world]") => {
             return Err(EditorError::Unusable(format!("{UNUSABLE}: {error}")));
         }
         Err(_) => String::new(),

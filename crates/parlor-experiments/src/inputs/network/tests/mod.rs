@@ -454,11 +454,9 @@ fn options_override_the_guesses() {
     );
 }
 
-#[test]
-fn gzip_and_excel_are_unpacked() {
+/// A workbook with one row: `a&b`, and a cell with this content.
+fn workbook(second_cell: &str) -> Vec<u8> {
     use std::io::{Cursor, Write};
-    let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    gzip.write_all(b"a&b,7\n").unwrap();
     let mut xlsx = zip::ZipWriter::new(Cursor::new(Vec::new()));
     for (path, xml) in [
         (
@@ -481,15 +479,33 @@ fn gzip_and_excel_are_unpacked() {
         ),
         (
             "xl/worksheets/one.xml",
-            "<worksheet><sheetData><row r='2'><c r='A2' t='s'><v>0</v></c><c r='B2'><f>3+4</f><v>7</v></c></row>\
-             </sheetData></worksheet>",
+            &format!(
+                "<worksheet><sheetData><row r='2'><c r='A2' t='s'><v>0</v></c><c r='B2'>{second_cell}</c></row>\
+             </sheetData></worksheet>"
+            ),
         ),
     ] {
         xlsx.start_file(path, zip::write::SimpleFileOptions::default())
             .unwrap();
         xlsx.write_all(xml.as_bytes()).unwrap();
     }
-    for file in [gzip.finish().unwrap(), xlsx.finish().unwrap().into_inner()] {
+    xlsx.finish().unwrap().into_inner()
+}
+
+#[test]
+fn a_number_in_a_workbook_that_is_too_long_to_be_exact_is_no_id() {
+    let exact = read(&workbook("<v>1234567890123456</v>")).unwrap();
+    assert_eq!(in_short(&exact), "a&b>1234567890123456");
+    let refusal = read(&workbook("<v>1234567890123456789</v>")).unwrap_err();
+    assert!(refusal.contains("lost its last digits"), "{refusal}");
+}
+
+#[test]
+fn gzip_and_excel_are_unpacked() {
+    use std::io::Write;
+    let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    gzip.write_all(b"a&b,7\n").unwrap();
+    for file in [gzip.finish().unwrap(), workbook("<f>3+4</f><v>7</v>")] {
         assert_eq!(in_short(&read(&file).unwrap()), "a&b>7");
         assert!(read(&file[..20]).unwrap_err().contains("damaged"));
     }
