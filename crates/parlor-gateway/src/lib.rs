@@ -86,3 +86,6 @@ pub use problem::Problem;
 pub use proxy::HttpProxy;
 pub use serve::{CONNECTIONS_MAX, ListenerLimits, serve};
 pub use ws::proxy::WebSocketProxy;
+
+/// Where the page's files are served whose names hold a hash of their content, so that they never change.
+const HASHED_PREFIX: &str = "/assets/";

@@ -8,6 +8,7 @@
 
 mod preview;
 
+use crate::HASHED_PREFIX;
 use crate::middleware::observe::{PAGE_ROUTE, RouteLabel};
 use crate::state::AppState;
 use axum::body::Body;
@@ -28,8 +29,6 @@ use uuid::Uuid;
 static BUILT_PAGE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../web/dist/page");
 
 const INDEX_PATH: &str = "/index.html";
-/// Files under this path have a content hash in their names.
-pub(crate) const HASHED_PREFIX: &str = "/assets/";
 /// Paths for programs, which a page would only mislead.
 const API_PATHS: [&str; 6] = [
     "/api",
