@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_readable_keeps_its_letters() {
+    fn conversion_keeps_utf_8_lines_and_reads_unmarked_utf_16() {
         let chat = "Ann: Grüße 😀\nBo: привет, café\n";
         let damaged = [chat.as_bytes(), b"Bo: gr\xfc\xdf sch\xf6n\n"].concat();
         let cases: [(Vec<u8>, &str); 4] = [

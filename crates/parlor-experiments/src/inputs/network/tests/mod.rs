@@ -493,7 +493,7 @@ fn workbook(second_cell: &str) -> Vec<u8> {
 }
 
 #[test]
-fn a_number_in_a_workbook_that_is_too_long_to_be_exact_is_no_id() {
+fn an_id_that_a_workbook_has_rounded_is_refused() {
     let exact = read(&workbook("<v>1234567890123456</v>")).unwrap();
     assert_eq!(in_short(&exact), "a&b>1234567890123456");
     let refusal = read(&workbook("<v>1234567890123456789</v>")).unwrap_err();
