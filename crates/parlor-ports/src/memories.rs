@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::talks::talk::{RoomCharacter, SeatNumber, Talk, TalkLine, TalkOptions};
-use parlor_model::{ConversationId, Session, Slug};
+use parlor_model::{ConversationId, Slug};
 use uuid::Uuid;
 
 /// A person and a character.
@@ -33,16 +33,6 @@ impl Acquaintance {
             }));
         }
         acquaintances
-    }
-}
-
-impl From<&Session> for Acquaintance {
-    fn from(session: &Session) -> Self {
-        Self {
-            owner: session.owner,
-            world: session.world.clone(),
-            character: session.character.clone(),
-        }
     }
 }
 
@@ -148,7 +138,7 @@ pub trait Memories: Send + Sync {
         people: &[Uuid],
     ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>>;
 
-    /// The rooms in which the person has a seat and the character is or was a member, most recently active first,
+    /// The tables at which the person has a seat and the character is or was a member, most recently active first,
     /// each with its revision.
     async fn shared_rooms(
         &self,
@@ -156,7 +146,7 @@ pub trait Memories: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<(ConversationId, u32)>>;
 
-    /// The options, without the greeting's text, of the person's chats with the character that are separate, or in which
+    /// The personas and the option `is_separate` of the person's chats with the character that are separate, or in which
     /// they have or had a persona. In any order.
     async fn chat_options(
         &self,

@@ -35,7 +35,6 @@
 
 mod bots;
 mod bundle;
-mod chat;
 mod companions;
 mod connection;
 mod core;

@@ -27,7 +27,6 @@
 
 mod backup;
 mod bots;
-mod chat;
 mod checkpoints;
 mod codec;
 mod companions;

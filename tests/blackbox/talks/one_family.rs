@@ -236,6 +236,21 @@ async fn chats_are_listed_with_the_rooms_only_on_request_and_at_any_page_size() 
         assert_eq!(pages.concat(), all);
         assert!(pages.iter().all(|page| page.len() <= limit));
     }
+
+    let world = &chat.scratch.world.name;
+    let tony = ann.get("/me/sessions").await.expect(200)["items"][0]["character_id"].take();
+    for (query, expected) in [
+        (format!("chats=true&character={}", text(&tony)), &all[..]),
+        (format!("character={}", text(&tony)), &all[..2]),
+        (
+            format!("chats=true&character=ines&world={world}"),
+            &all[..2],
+        ),
+        (format!("chats=true&character=nobody&world={world}"), &[]),
+    ] {
+        let listed = ann.pages(&format!("/me/rooms?{query}"), "id").await;
+        assert_eq!(listed, json!([expected]), "{query}");
+    }
 }
 
 async fn allowed_origin_has_only_its_token(setting: Setting) {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// The prefix we write before attribute names (CloudEvents AMQP binding).
 const PREFIX: &str = "cloudEvents:";
-const ATTRIBUTES: [&str; 9] = [
+const ATTRIBUTES: [&str; 10] = [
     "specversion",
     "id",
     "source",
@@ -21,6 +21,7 @@ const ATTRIBUTES: [&str; 9] = [
     "recipient",
     TRACEPARENT,
     "order",
+    "turn",
 ];
 /// Delivery mode of a message that a broker keeps on disk.
 pub(super) const PERSISTENT: u8 = 2;

@@ -15,6 +15,8 @@ pub struct TalkSlot {
     pub seat: SeatNumber,
     /// True if they were a guest when they connected.
     pub is_guest: bool,
+    /// True if the connection is for a chat alone, and so ends when that becomes a table.
+    pub only_chat: bool,
     /// Distinguishes the connections within one process.
     pub number: u64,
 }
@@ -50,8 +52,7 @@ pub enum TalkUpdate {
     Presence(Arc<Talk>),
     /// Earlier lines, names or the title have changed in ways that are not reported individually.
     Outdated,
-    /// The room had assumed that this connection was lost. No line follows until [`crate::talk::port::TalkPort::confirm`] is
-    /// called.
+    /// The room had assumed that this connection was lost. No line follows until it is confirmed.
     Withheld,
     /// The talk or the person's seat is gone; no more updates follow.
     Gone,
@@ -85,7 +86,7 @@ pub struct MissedLines {
 
 pub struct TalkConnection {
     pub slot: TalkSlot,
-    /// The talk as it was on connecting; a chat as [`Talk::of_chat`] sees it.
+    /// The talk as it was on connecting.
     pub room: Arc<Talk>,
     pub missed: MissedLines,
     /// Updates from now on. Ends with [`TalkUpdate::Gone`], or without it if they read too slowly.

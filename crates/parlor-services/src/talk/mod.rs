@@ -4,7 +4,6 @@ pub mod command;
 pub mod connection;
 pub mod error;
 pub mod line;
-pub mod port;
 pub mod prompt_view;
 pub mod turn;
 pub mod visitor;

@@ -19,7 +19,7 @@ impl Talks {
             if !self.rooms()?.admits_second_player(&world) {
                 return Err(TalkError::NoSecondPlayer);
             }
-            self.make_room(owner, talk, None).await?;
+            self.make_table(owner, talk, None).await?;
         }
         self.rooms()?.invite(owner, talk.id).await
     }
@@ -33,9 +33,7 @@ impl Talks {
     ) -> TalkResult<Arc<Talk>> {
         if let Some(world) = self.world_if_still_a_chat(owner, talk).await? {
             let newcomer = self.newcomer(owner, &world, character).await?;
-            if let Some(room) = self.make_room(owner, talk, Some(newcomer)).await? {
-                return Ok(room);
-            }
+            return self.make_table(owner, talk, Some(newcomer)).await;
         }
 
         let room = self
@@ -53,13 +51,6 @@ impl Talks {
         room: ConversationId,
         command: RoomCommand,
     ) -> TalkResult<Arc<Talk>> {
-        let talk = self
-            .locate(account, TalkRef::new(room, TalkKind::Room))
-            .await?;
-        if talk.kind == Some(TalkKind::Chat) {
-            let why = "nobody comes or goes in a chat: invite somebody to make it a room";
-            return Err(TalkError::Impossible(why));
-        }
         self.rooms()?.rearrange(account, room, command).await
     }
 
@@ -98,32 +89,16 @@ impl Talks {
         }
     }
 
-    /// Turns a chat into a room, and ends the subscriptions to the chat. Returns `None` if another request has done so
-    /// meanwhile.
-    async fn make_room(
+    async fn make_table(
         &self,
         owner: Uuid,
         chat: TalkRef,
         newcomer: Option<(RoomCharacter, Name)>,
-    ) -> TalkResult<Option<Arc<Talk>>> {
+    ) -> TalkResult<Arc<Talk>> {
         let visitor = self.visitor(owner).await?;
-        let result = self
-            .run_bulk(owner, move |talks| async move {
-                talks
-                    .rooms()?
-                    .make_of_chat(&visitor, chat.id, newcomer)
-                    .await
-            })
-            .await;
-        let room = match result {
-            Ok(room) => Some(room),
-            Err(_) if self.world_if_still_a_chat(owner, chat).await?.is_none() => None,
-            Err(error) => return Err(error),
-        };
 
-        if let Some(chats) = &self.chats {
-            chats.disconnect_all(chat.id).await;
-        }
-        Ok(room)
+        self.rooms()?
+            .make_of_chat(&visitor, chat.id, newcomer)
+            .await
     }
 }

@@ -7,14 +7,13 @@ use crate::{CastView, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::CastCircle;
 use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
-use parlor_model::{MessageId, Slug, TalkKind};
+use parlor_model::{MessageId, Slug};
 use parlor_ports::PortError;
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::connection::TalkSlot;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::line::SentRoomLine;
-use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
 
 /// What a subscriber asks for.
@@ -28,10 +27,9 @@ pub enum SeatRequest {
 /// Its holder must call [`Self::leave`] or [`Self::step_out`] at the end.
 pub struct TalkSeat {
     pub(crate) talks: Talks,
-    pub(crate) kind: TalkKind,
+    /// The talk, as the subscriber has named it.
+    pub(crate) named: TalkRef,
     pub(crate) world: Slug,
-    /// See [`Talk::partner`].
-    pub(crate) partner: Option<Slug>,
     pub(crate) visitor: Visitor,
     pub(crate) slot: TalkSlot,
 }
@@ -41,12 +39,14 @@ impl TalkSeat {
         self.slot
     }
 
-    pub fn kind(&self) -> TalkKind {
-        self.kind
+    pub fn is_in_chat(&self) -> bool {
+        self.partner().is_some()
     }
 
-    fn port(&self) -> TalkResult<&dyn TalkPort> {
-        self.talks.port(self.kind())
+    /// See [`Talk::partner`].
+    fn partner(&self) -> Option<Slug> {
+        let talk = self.talks.rooms().ok()?.held(self.slot.talk)?;
+        talk.partner().cloned()
     }
 
     fn check_may_edit(&self) -> TalkResult<()> {
@@ -56,7 +56,7 @@ impl TalkSeat {
     /// False once a chat's character is hidden from the person. If the character has left the cast, saying a line
     /// reports that.
     pub fn may_meet(&self) -> bool {
-        let Some(partner) = &self.partner else {
+        let Some(partner) = &self.partner() else {
             return true;
         };
         self.talks
@@ -67,7 +67,7 @@ impl TalkSeat {
             .is_none_or(|character| CastView::of(&self.visitor).may_see(character))
     }
 
-    /// Says a line. Returns the stored line if it is a duplicate. A new line may or may not be returned.
+    /// Says a line. Returns the stored line if it is a duplicate.
     pub async fn say(&self, line: SentRoomLine) -> TalkResult<Option<NamedTalkLine>> {
         if line.actions.is_some() {
             self.check_may_edit()?;
@@ -75,7 +75,8 @@ impl TalkSeat {
         let parts = &self.talks.parts;
         // The time is taken first, because the answer may be stored before this call goes on.
         let now = parts.clock().now();
-        let stored = self.port()?.say(self.slot, &self.visitor, line).await?;
+        let stored = self.talks.rooms()?.say(self.slot, line).await;
+        let stored = stored.map_err(|error| self.named.as_named(error))?;
         // A duplicate counts at the time of its original.
         let at = stored.as_ref().map_or(now, |stored| stored.line.at);
         parts
@@ -88,8 +89,15 @@ impl TalkSeat {
         if !is_play(&command) {
             self.check_may_edit()?;
         }
-        let talk = TalkRef::new(self.slot.talk, self.kind());
-        self.talks.command(&self.visitor, talk, command).await
+
+        // Any other subscription outlasts an invitation.
+        let talk = if self.slot.only_chat {
+            self.named
+        } else {
+            self.slot.talk.into()
+        };
+        let outcome = self.talks.command(&self.visitor, talk, command).await;
+        outcome.map_err(|error| self.named.as_named(error))
     }
 
     /// Adds an event to the person's own talk as narration, and returns the request that makes a character react to it.
@@ -111,7 +119,9 @@ impl TalkSeat {
 
         // Checked first, because the event stays even if nobody reacts to it.
         let runtime = self.talks.parts.runtime(&talk.world);
-        let rules = runtime.as_ref().and_then(|runtime| runtime.engine.rooms());
+        let rules = runtime
+            .as_ref()
+            .and_then(|runtime| runtime.engine.rules_for(talk));
         if let Some((rules, who)) = rules.zip(event.to.first()) {
             find_seat(rules, talk, who)?;
         }
@@ -127,7 +137,8 @@ impl TalkSeat {
         self.talks.count_as_line(self.slot.account).await?;
         let bytes = line.text.len() as u64;
         self.talks.storage().admit(self.slot.account, bytes).await?;
-        self.port()?
+        self.talks
+            .rooms()?
             .narrate(talk.id, line, &CastCircle::everybody())
             .await?;
         Ok(SeatRequest::Command(TalkCommand::GoOn {
@@ -179,7 +190,7 @@ impl TalkSeat {
         if let Some(said) = self.say(line).await? {
             return Ok(said.line);
         }
-        let stored = self.talks.store.talk_line(talk, id).await?;
+        let stored = self.talks.store.room_line(talk.id, id).await?;
         stored.ok_or(TalkError::UnknownLine(id))
     }
 
@@ -194,20 +205,20 @@ impl TalkSeat {
 
     /// Asks for the lines that a room has withheld.
     pub(crate) async fn confirm(&self) -> TalkResult<()> {
-        self.port()?.confirm(self.slot).await
+        self.talks.rooms()?.confirm(self.slot).await
     }
 
     /// Ends the subscription.
     pub async fn leave(&self) {
-        if let Ok(port) = self.port() {
-            port.leave(self.slot).await;
+        if let Ok(rooms) = self.talks.rooms() {
+            rooms.leave(self.slot, false).await;
         }
     }
 
     /// Ends a subscription that another may soon follow, such as that of one request.
     pub async fn step_out(&self) {
-        if let Ok(port) = self.port() {
-            port.step_out(self.slot).await;
+        if let Ok(rooms) = self.talks.rooms() {
+            rooms.leave(self.slot, true).await;
         }
     }
 }

@@ -1,12 +1,11 @@
-//! What chats and rooms have in common.
+//! What a talk needs wherever it is held: writing an answer, care, quotas and listeners.
 
-pub(crate) mod accept;
+pub(crate) mod announcement;
 pub(crate) mod answer;
 mod bulk;
 mod card_work;
 mod care_reader;
 pub(crate) mod catching_up;
-pub(crate) mod commands;
 pub(crate) mod guests;
 pub(crate) mod help;
 pub(crate) mod history;

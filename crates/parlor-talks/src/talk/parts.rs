@@ -1,5 +1,6 @@
 //! What all talks of a process share.
 
+use super::announcement::Announcement;
 use super::card_work::CardWork;
 use crate::talk::bulk::BulkJobs;
 use crate::talk::care_reader::CareReader;
@@ -11,7 +12,8 @@ use parlor_model::{Clock, Slug};
 use parlor_ports::store::TalkStore;
 use parlor_runtime::{ProcessRuntime, WorldRuntime};
 use parlor_services::worlds::Worlds;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
+use tokio::sync::mpsc;
 
 /// What is needed to accept and answer a line. A process has one of these.
 pub struct TalkParts {
@@ -23,6 +25,8 @@ pub struct TalkParts {
     pub(crate) cards: CardWork,
     pub(crate) catching_up: CatchUpLimit,
     pub storage: StorageQuota,
+    /// Set once the process holds talks.
+    pub(crate) announcer: OnceLock<mpsc::Sender<Announcement>>,
 }
 
 impl TalkParts {
@@ -41,6 +45,7 @@ impl TalkParts {
             cards: CardWork::default(),
             catching_up: CatchUpLimit::default(),
             storage: StorageQuota::new(process.store().clone(), quota_bytes),
+            announcer: OnceLock::new(),
             process,
         })
     }

@@ -2,12 +2,10 @@
 
 use super::room_memory::room;
 use super::rooms::line;
-use super::sessions::{ann, append, begun, ben, id, told};
-use parlor_model::talks::branch::EditScope;
+use super::sessions::{ann, begun, ben, edit_line, id, say};
 use parlor_model::talks::talk::Talk;
 use parlor_model::{AccountId, ConversationId, LineEdit};
 use parlor_ports::recaps::RecapPoint;
-use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -54,20 +52,10 @@ async fn summarized(store: &Arc<dyn Store>, talk: ConversationId) -> Vec<u32> {
 /// A summary that was begun before a line changed is not stored either.
 pub async fn recaps_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
-    let appended = append(&store, (1..=3).map(|order| told(1, order)).collect()).await;
+    let lines = say(&store, 1, 1..=3).await;
     summarize(&store, id(1)).await;
 
-    let second = appended[1].line().expect("it is there");
-    let amended = LineReplacement {
-        scope: EditScope::WithBranches,
-        session: id(1),
-        line: second.edited(&amendment()).expect("it is there"),
-        taken_back: Some(second.text.clone()),
-    };
-    store
-        .replace_line(&amended)
-        .await
-        .expect("it can be changed");
+    let amended = edit_line(&store, 1, &lines[1], &amendment()).await;
     assert_eq!(summarized(&store, id(1)).await, [1, 2, 3]);
 
     assert_eq!(store.correct_recap(point(id(1), 2), "Mine.").await, Ok(()));
@@ -82,14 +70,7 @@ pub async fn recaps_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
         .collect();
     assert_eq!(stored, [(1, false), (2, true)]);
 
-    let second = amended.line;
-    let edit = LineReplacement {
-        scope: EditScope::WithBranches,
-        session: id(1),
-        line: second.edited(&LineEdit::Delete).expect("it is there"),
-        taken_back: Some(second.text.clone()),
-    };
-    store.replace_line(&edit).await.expect("it can be changed");
+    edit_line(&store, 1, &amended, &LineEdit::Delete).await;
     assert_eq!(
         store
             .save_recap(point(id(1), 3), point(id(1), 2), "Late.")
@@ -98,7 +79,7 @@ pub async fn recaps_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
     );
     assert_eq!(summarized(&store, id(1)).await, [1]);
 
-    assert_eq!(store.delete_session(id(1), ann()).await, Ok(true));
+    assert_eq!(store.delete_room(id(1)).await, Ok(()));
     assert!(summarized(&store, id(1)).await.is_empty());
 }
 

@@ -109,9 +109,8 @@ impl<'a> RetentionSweep<'a> {
                 // Its owner may have come back meanwhile.
                 if self.store.is_idle(talk.id, self.cutoff).await? {
                     let began = Instant::now();
-                    let is_deleted = self.store.delete_session(talk.id, talk.owner).await?;
-                    self.end_step(began, "talks", CHATS, is_deleted.into())
-                        .await;
+                    self.store.delete_room(talk.id).await?;
+                    self.end_step(began, "talks", CHATS, 1).await;
                 }
             }
         }

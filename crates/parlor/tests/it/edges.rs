@@ -82,6 +82,8 @@ const FOR_TESTS: &[&str] = &[
     "parlor-fake-provider",
     "parlor-testkit",
     "parlor-store-sqlite",
+    "parlor-cache",
+    "parlor-workers",
 ];
 
 /// The binary and the development crates. They may depend on any crate, and no crate may depend on

@@ -8988,7 +8988,7 @@ export interface components {
         };
         /** @description Somebody's rooms. */
         RoomList: {
-            /** @description The rooms, most recently active first, and then any chats, newest first. */
+            /** @description Most recently active first. */
             items: components["schemas"]["RoomShape"][];
             /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
@@ -9123,18 +9123,24 @@ export interface components {
             is_owner: boolean;
             /** @description Its owner joined in where characters talked, so what people say there may be passed on. */
             joined_in: boolean;
-            /** @description What you heard last; only for the first 50 rooms of the list. */
+            /** @description What you heard last; only in the list. */
             last?: components["schemas"]["LastWords"];
             /** @description The path of the page that accepts that invitation. */
             link?: string;
             /** @description Everybody who has a seat. */
             members: components["schemas"]["RoomMemberShape"][];
+            /** @description In a chat: its character's name, told apart from your others of that name. Omitted if the character is gone. */
+            partner_label?: string;
+            /** @description In a chat: the URL of a small picture of its character, if there is one. */
+            partner_thumbnail?: string;
             /** @description Name of the place at which its owner joined in. */
             place: string | null;
             /** @description True for a story in which no other person has ever had a part; omitted otherwise. */
             solo_story?: boolean;
             /** @description The title shown in lists. That of a chat is empty before anything was said. */
             title: string;
+            /** @description True for a chat in which nothing has been said or chosen; omitted otherwise. */
+            untouched?: boolean;
             /**
              * Format: date-time
              * @description When something was last said in it.
@@ -28861,11 +28867,15 @@ export interface operations {
     list_rooms: {
         parameters: {
             query?: {
-                /** @description True: list your chats too, after the rooms. */
+                /** @description True: list your chats too. */
                 chats?: boolean;
-                /** @description Maximum number of items. Without any of these parameters, all rooms are on one page. */
+                /** @description Only the talks in which this character has a seat: an id, or a slug together with `world`. */
+                character?: string;
+                /** @description The world of `character`. */
+                world?: string;
+                /** @description Maximum number of items. Without any parameter, a page has up to 10,000 rooms. */
                 limit?: number;
-                /** @description The `nextCursor` of the previous page, asked for with the same `chats`. */
+                /** @description The `nextCursor` of the previous page, asked for with the same other parameters. */
                 cursor?: string;
             };
             header?: never;
@@ -28997,7 +29007,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `room_full`, `too_many_rooms`, `nobody_there`, `storage_full` */
+            /** @description `room_full`, `nobody_there`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -29129,7 +29139,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `room_full`, `too_many_rooms`, `storage_full` */
+            /** @description `room_full`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -31128,7 +31138,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `too_many_rooms`, `storage_full` */
+            /** @description `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -32299,7 +32309,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `room_full`, `too_many_rooms`, `storage_full` */
+            /** @description `room_full`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -32775,7 +32785,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `room_full`, `too_many_rooms`, `storage_full` */
+            /** @description `room_full`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -33177,7 +33187,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `too_many_rooms`, `storage_full` */
+            /** @description `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;

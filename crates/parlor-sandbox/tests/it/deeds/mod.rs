@@ -7,34 +7,22 @@ mod parrot;
 mod taking_back;
 mod turns;
 
-use crate::chat::{PATIENCE, Place, Server, ann, join};
+use crate::chat::{Place, Server, ann, fresh, next_update};
 use parlor_cache::MemoryCache;
-use parlor_model::talks::talk::{RoomCharacter, TalkLine, TalkSetup};
+use parlor_model::talks::talk::{RoomCharacter, SeatNumber, TalkLine, TalkSetup};
 use parlor_model::{ConversationId, Dice, MessageId, Name, Roll, Slug, SpeakerRole};
-use parlor_ports::room_store::TalkLineFilter;
-use parlor_services::chat::{Chat, JoinRequest, SessionChoice};
+use parlor_services::chat::SessionChoice;
 use parlor_services::rooms::NewRoom;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
-use parlor_services::talk::connection::{TalkConnection, TalkUpdate};
+use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::line::SentRoomLine;
-use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
-use parlor_talks::Talks;
-use parlor_talks::chat::ChatOptions;
-use parlor_talks::rooms::RoomService;
-use parlor_talks::talk::hub::ConnectionCounter;
+use parlor_talks::rooms::{ChatOptions, RoomService};
+use parlor_talks::{TalkRef, TalkSubscription, Talks};
 use parrot::{AnswerStage, MarkerParrot};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
-use tokio::time::timeout;
-use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
-
-fn fresh() -> Uuid {
-    static NEXT: AtomicU64 = AtomicU64::new(1);
-    Uuid::from_u64_pair(1, NEXT.fetch_add(1, Ordering::Relaxed))
-}
 
 fn dice(round: u64) -> Roll {
     let seed = std::env::var("PARLOR_TEST_SEED").map_or(7, |seed| seed.parse().unwrap());
@@ -64,7 +52,8 @@ struct TalkHouse {
 struct Seat<'a> {
     house: &'a TalkHouse,
     who: Visitor,
-    connection: TalkConnection,
+    named: TalkRef,
+    subscription: TalkSubscription,
 }
 
 impl TalkHouse {
@@ -82,33 +71,17 @@ impl TalkHouse {
             ..ChatOptions::default()
         };
         let cache = Arc::new(MemoryCache::default());
-        let server = place.start(cache.clone(), options).await;
-        let rooms = RoomService::new(
-            server.parts.talks.clone(),
-            cache,
-            None,
-            options,
-            ConnectionCounter::default(),
-            fresh,
-            CancellationToken::new(),
-        );
+        let server = place.start(cache, options).await;
         Self {
+            rooms: server.rooms.clone(),
             server,
-            rooms,
             parrot,
             _place: place,
         }
     }
 
     fn talks(&self) -> Talks {
-        let parts = &self.server.parts;
-        Talks::new(
-            self.server.store.clone(),
-            parts.runner.worlds().clone(),
-            parts.talks.clone(),
-            Arc::new(fresh),
-        )
-        .serving(Some(self.server.room.clone()), Some(self.rooms.clone()))
+        self.server.talks.clone()
     }
 
     fn let_answers_get(&self, reach: AnswerStage) {
@@ -119,16 +92,13 @@ impl TalkHouse {
     async fn begin(&self, is_chat: bool) -> Seat<'_> {
         let setup = TalkSetup::default();
         if is_chat {
-            let choice = SessionChoice::New(ConversationId(fresh()), Box::new(setup));
-            let request = JoinRequest {
-                wants_pieces: true,
-                ..join(ann(), choice)
-            };
-            let connection = self.server.room.join(request).await.unwrap().connection;
+            let id = ConversationId(fresh());
+            let choice = SessionChoice::New(id, Box::new(setup));
             return Seat {
                 house: self,
                 who: ann(),
-                connection,
+                named: TalkRef::chat(id),
+                subscription: self.server.join(ann(), choice, true).await.unwrap(),
             };
         }
         let new = NewRoom {
@@ -142,41 +112,32 @@ impl TalkHouse {
     }
 
     async fn sit(&self, who: Visitor, room: ConversationId) -> Seat<'_> {
-        let connection = self.rooms.connect(&who, room, None, true).await.unwrap();
+        let talks = &self.server.talks;
+        let (room, subscription) = talks
+            .subscribe(who.clone(), room.into(), None, true)
+            .await
+            .unwrap();
         Seat {
             house: self,
             who,
-            connection,
+            named: TalkRef::from(&*room),
+            subscription,
         }
     }
 
     /// All of them, whoever heard them.
     async fn lines(&self, talk: ConversationId) -> Vec<TalkLine> {
-        let store = &self.server.store;
-        let mut lines = store
-            .room_lines(TalkLineFilter::first(talk, 1_000))
-            .await
-            .unwrap();
-        let of_chat = store.session_lines(talk, 0, 1_000).await.unwrap();
-        lines.extend(
-            of_chat
-                .into_iter()
-                .map(|line| TalkLine::of_chat(line, ann().account)),
-        );
-        lines
+        self.server.lines(talk).await
     }
 }
 
 impl Seat<'_> {
     fn talk(&self) -> ConversationId {
-        self.connection.slot.talk
+        self.named.id
     }
 
-    fn port(&self) -> &dyn TalkPort {
-        match self.connection.room.is_chat() {
-            true => &*self.house.server.room,
-            false => &self.house.rooms,
-        }
+    fn number(&self) -> SeatNumber {
+        self.subscription.seat.slot().seat
     }
 
     async fn send(&self, text: &str, whisper: bool) -> MessageId {
@@ -190,23 +151,18 @@ impl Seat<'_> {
             is_whisper: whisper,
             ..SentRoomLine::aloud(id, text)
         };
-        self.port()
-            .say(self.connection.slot, &self.who, line)
-            .await
-            .unwrap();
+        self.subscription.seat.say(line).await.unwrap();
         id
     }
 
     async fn command(&self, command: TalkCommand) -> Result<TalkOutcome, TalkError> {
-        self.port()
-            .command(&self.who, self.talk(), fresh(), command)
-            .await
+        let talks = &self.house.server.talks;
+        talks.command(&self.who, self.named, command).await
     }
 
     async fn until(&mut self, is_it: impl Fn(&TalkUpdate) -> bool) -> TalkUpdate {
         loop {
-            let update = timeout(PATIENCE, self.connection.updates.recv()).await;
-            let update = update.expect("it should have come").unwrap();
+            let update = next_update(&mut self.subscription).await;
             if is_it(&update) {
                 return update;
             }
