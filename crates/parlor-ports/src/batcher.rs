@@ -58,6 +58,9 @@ impl<R: Send + Sync + 'static, O: Send + 'static> Batcher<R, O> {
         let (reply, outcome) = oneshot::channel();
         self.waiting.lock().push_back((request, reply));
 
+        // Requests that became ready together, such as those of one delivery, are all queued before the first is taken.
+        tokio::task::yield_now().await;
+
         // Every request spawns a task, so no request is left waiting. Most tasks find their request written already.
         let batcher = self.clone();
         tokio::spawn(async move { batcher.write_waiting(&writer).await });

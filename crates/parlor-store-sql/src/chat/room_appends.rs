@@ -13,38 +13,43 @@ use parlor_ports::room_store::RoomAppend;
 
 const DOING: &str = "store lines of talks";
 
+/// Selects the appends whose room has the previous revision and lacks the new line, and writes both. The rooms are locked
+/// in the order of the lists. Ends with the webhooks' events, of which a `mood` follows from each line of a person in a chat.
+const ROOMS_AND_LINES: &str = "WITH next AS MATERIALIZED (
+        SELECT n.*, l.world FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18,
+                $19, $20, $21)
+            AS n (item, id, revision, updated_at, state, lines, changes, turn_host, is_chat, members, line_id, account,
+                line, event, inbox, due_at, kind, recipient, occurred_at, traceparent, data),
+            LATERAL (SELECT world FROM rooms WHERE id = n.id AND revision = n.revision - 1 FOR NO KEY UPDATE) l
+        WHERE NOT EXISTS (SELECT FROM room_lines WHERE room_id = n.id AND id = n.line_id OFFSET 0)
+    ), room AS (
+        UPDATE rooms r SET revision = n.revision, updated_at = greatest(r.updated_at, n.updated_at), state = n.state,
+            lines = n.lines, changes = n.changes, turn_host = n.turn_host
+        FROM next n WHERE r.id = n.id AND r.id = ANY ($2)
+    ), said AS (
+        INSERT INTO room_lines (room_id, line_order, id, account, line)
+        SELECT id, lines, line_id, account, line FROM next WHERE line_id IS NOT NULL
+    ), e (talk, in_room, world, kind, change, line_id, line_order, at) AS (
+        SELECT id, NOT is_chat, world, k.kind, NULL, line_id, lines, (line ->> 'at')::timestamptz
+        FROM next, (VALUES ('line'), ('mood')) k (kind)
+        WHERE line_id IS NOT NULL AND (k.kind = 'line' OR (is_chat AND line ->> 'role' = 'user'))
+    ), queued AS (";
+const MEMBERS: &str = "), members AS (
+    INSERT INTO room_members (room_id, seat, account, member)
+    SELECT n.id, (m ->> 'seat')::bigint, (m ->> 'account')::uuid, m FROM next n, jsonb_array_elements(n.members) m
+    WHERE n.members IS NOT NULL ON CONFLICT (room_id, seat) DO UPDATE SET member = excluded.member";
+const EVENTS: &str = "), events AS (
+    INSERT INTO outbox (id, world, inbox, due_at, parked, taken_at, kind, conversation_id, recipient, occurred_at,
+        traceparent, data)
+    SELECT event, world, inbox, due_at, false, now(), kind, id, recipient, occurred_at, traceparent, data
+    FROM next WHERE event IS NOT NULL ON CONFLICT (id) DO NOTHING";
+const WRITTEN: &str = ") SELECT item FROM next";
+
+// A table costs a statement some time even if it gets no row, so the usual batches leave out what they don't need.
 statements! {
-    /// Gives the index of each room that had the previous revision and lacks the new line. The rooms are locked in the
-    /// order of the lists. A webhook's `mood` follows from each line of a person in a chat.
-    AT_ONCE = "WITH next AS MATERIALIZED (
-            SELECT n.*, l.world FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18,
-                    $19, $20, $21)
-                AS n (item, id, revision, updated_at, state, lines, changes, turn_host, is_chat, members, line_id, account,
-                    line, event, inbox, due_at, kind, recipient, occurred_at, traceparent, data),
-                LATERAL (SELECT world FROM rooms WHERE id = n.id AND revision = n.revision - 1 FOR NO KEY UPDATE) l
-            WHERE NOT EXISTS (SELECT FROM room_lines WHERE room_id = n.id AND id = n.line_id OFFSET 0)
-        ), room AS (
-            UPDATE rooms r SET revision = n.revision, updated_at = greatest(r.updated_at, n.updated_at), state = n.state,
-                lines = n.lines, changes = n.changes, turn_host = n.turn_host
-            FROM next n WHERE r.id = n.id AND r.id = ANY ($2)
-        ), members AS (
-            INSERT INTO room_members (room_id, seat, account, member)
-            SELECT n.id, (m ->> 'seat')::bigint, (m ->> 'account')::uuid, m FROM next n, jsonb_array_elements(n.members) m
-            WHERE n.members IS NOT NULL ON CONFLICT (room_id, seat) DO UPDATE SET member = excluded.member
-        ), said AS (
-            INSERT INTO room_lines (room_id, line_order, id, account, line)
-            SELECT id, lines, line_id, account, line FROM next WHERE line_id IS NOT NULL
-        ), events AS (
-            INSERT INTO outbox (id, world, inbox, due_at, parked, taken_at, kind, conversation_id, recipient, occurred_at,
-                traceparent, data)
-            SELECT event, world, inbox, due_at, false, now(), kind, id, recipient, occurred_at, traceparent, data
-            FROM next WHERE event IS NOT NULL ON CONFLICT (id) DO NOTHING
-        ), e (talk, in_room, world, kind, change, line_id, line_order, at) AS (
-            SELECT id, NOT is_chat, world, k.kind, NULL, line_id, lines, (line ->> 'at')::timestamptz
-            FROM next, (VALUES ('line'), ('mood')) k (kind)
-            WHERE line_id IS NOT NULL AND (k.kind = 'line' OR (is_chat AND line ->> 'role' = 'user'))
-        ), queued AS (", QUEUE, ") SELECT item FROM next"
-        => sqlite: SKIP;
+    PLAIN = ROOMS_AND_LINES, QUEUE, WRITTEN => sqlite: SKIP;
+    WITH_EVENTS = ROOMS_AND_LINES, QUEUE, EVENTS, WRITTEN => sqlite: SKIP;
+    WITH_MEMBERS = ROOMS_AND_LINES, QUEUE, EVENTS, MEMBERS, WRITTEN => sqlite: SKIP;
 
     ADD_WORLD = SKIP => sqlite: "INSERT INTO worlds (name) VALUES ($1) ON CONFLICT (name) DO NOTHING";
     ADD_EVENT = SKIP => sqlite: "INSERT OR REPLACE INTO outbox
@@ -83,8 +88,16 @@ fn at_once(appends: &[(u32, &RoomAppend)]) -> Query {
     let rows = appends.map(|append| append.event.as_ref());
     let events = rows.clone().map(|row| Some(&*row?.envelope));
 
+    let statement = if members.clone().any(|members| !members.is_empty()) {
+        &WITH_MEMBERS
+    } else if rows.clone().any(|row| row.is_some()) {
+        &WITH_EVENTS
+    } else {
+        &PLAIN
+    };
+
     query!(
-        AT_ONCE,
+        *statement,
         each(items),
         each(rooms.clone().map(|room| room.id)),
         each(rooms.clone().map(|room| room.revision)),

@@ -1,7 +1,8 @@
 //! The dispatcher: settles the turns whose words `mind` has written.
 
 use super::TurnRoleParts;
-use crate::rooms::{BatchSpacing, GATHER_WAIT, RoomHost};
+use crate::rooms::RoomHost;
+use crate::talk::pace::{BatchSpacing, GATHER_WAIT};
 use futures::FutureExt;
 use futures::future::join_all;
 use parlor_model::talks::talk::{Talk, TurnWords, WrittenTurn};

@@ -8,7 +8,8 @@
 
 use super::TurnRoleParts;
 use super::responder::{Responder, ResponseOutcome};
-use crate::rooms::{BatchSpacing, GATHER_WAIT, RoomHost};
+use crate::rooms::RoomHost;
+use crate::talk::pace::{BatchSpacing, GATHER_WAIT};
 use futures::future::OptionFuture;
 use parlor_model::{ConversationId, OutboxRow};
 use parlor_ports::PortError;

@@ -1,7 +1,7 @@
 //! Lets the rooms of a process share their reads and their commits.
 
-use super::pace::BatchSpacing;
 use crate::talk::announcement::Announcement;
+use crate::talk::pace::BatchSpacing;
 use crate::talk::parts::TalkParts;
 use async_trait::async_trait;
 use parlor_model::ConversationId;

@@ -24,7 +24,6 @@ mod leases;
 mod limits;
 mod local;
 mod new_room;
-mod pace;
 mod progress;
 mod requests;
 mod service;
@@ -41,7 +40,6 @@ pub use limits::ChatOptions;
 pub(crate) use attempt::Attempt;
 pub(crate) use local::LocalRoom;
 pub(crate) use new_room::new_chat;
-pub(crate) use pace::{BatchSpacing, GATHER_WAIT};
 pub(crate) use requests::{chat_event, envelope_for};
 pub(crate) use service::{Arrival, find_seat};
 

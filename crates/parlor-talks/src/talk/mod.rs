@@ -11,6 +11,7 @@ pub(crate) mod help;
 pub(crate) mod history;
 pub mod hub;
 pub(crate) mod imported;
+pub(crate) mod pace;
 pub mod parts;
 pub(crate) mod prompt_view;
 pub mod quota;

@@ -5,6 +5,7 @@ use super::card_work::CardWork;
 use crate::talk::bulk::BulkJobs;
 use crate::talk::care_reader::CareReader;
 use crate::talk::catching_up::CatchUpLimit;
+use crate::talk::room_turn::cached_lines::CachedLines;
 use crate::talk::storage::StorageQuota;
 use parlor_memory::MemoryParts;
 use parlor_model::process::cached::DataCache;
@@ -21,6 +22,7 @@ pub struct TalkParts {
     store: Arc<dyn TalkStore>,
     pub memory: Arc<MemoryParts>,
     pub(crate) care: CareReader,
+    pub(crate) lines: CachedLines,
     pub(crate) bulk: BulkJobs,
     pub(crate) cards: CardWork,
     pub(crate) catching_up: CatchUpLimit,
@@ -41,6 +43,7 @@ impl TalkParts {
             store: process.store().clone(),
             memory: Arc::new(MemoryParts::new(process.clone())),
             care: CareReader::default(),
+            lines: CachedLines::new(&process.data_cache),
             bulk: BulkJobs::default(),
             cards: CardWork::default(),
             catching_up: CatchUpLimit::default(),

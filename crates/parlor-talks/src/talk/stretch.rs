@@ -50,8 +50,10 @@ pub(crate) async fn mark(
     world: &World,
     line: IncomingLine<'_>,
 ) -> PortResult<MarkedLine> {
-    let store = &**parts.store();
-    let mut context = parts.care.read(store, line.account, line.talk).await?;
+    let mut context = parts
+        .care
+        .read(parts.store(), line.account, line.talk)
+        .await?;
     let earlier: Vec<_> = context.earlier_lines.iter().map(String::as_str).collect();
     let is_story = world.is_story_with(line.cast, line.is_story);
     let pain = if is_story {

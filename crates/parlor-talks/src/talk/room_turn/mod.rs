@@ -1,5 +1,6 @@
 //! Writes the words of a turn in a room: in the process that holds the room, or in a `mind`.
 
+pub(super) mod cached_lines;
 mod gossip;
 mod prompt;
 

@@ -126,7 +126,7 @@ impl TurnWriter<'_> {
         let cache = self.cache.filter(|_| is_cacheable);
 
         if let Some(cache) = cache
-            && let Ok(Some(lines)) = cache.lines(room.id, span.through, span.lines()).await
+            && let Some(lines) = self.parts.lines.read(cache, room, span).await
         {
             return Ok(lines);
         }

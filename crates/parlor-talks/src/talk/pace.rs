@@ -16,10 +16,16 @@ pub(crate) struct BatchSpacing {
 }
 
 impl BatchSpacing {
-    /// For transactions with people's lines. Without it, a quick store commits nearly every line by itself.
-    pub(crate) const WRITES: Self = Self {
+    /// For the first query of people's lines. Without it, a quick store takes nearly every line by itself.
+    pub(crate) const LINES: Self = Self {
         per_line: Duration::from_millis(2),
         longest: Duration::from_millis(4),
+    };
+
+    /// For their commits, which mostly come in the batches of that query.
+    pub(crate) const WRITES: Self = Self {
+        per_line: Duration::from_millis(1),
+        longest: Duration::from_millis(3),
     };
 
     /// For answers. The longest is a little shorter than the time between two bursts, so that each becomes one batch.
