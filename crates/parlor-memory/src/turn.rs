@@ -121,7 +121,7 @@ pub fn character_at(
     Some(
         runtime
             .engine
-            .rooms()?
+            .rules_for(talk)?
             .character(talk, member)?
             .with_name(&member.name),
     )
