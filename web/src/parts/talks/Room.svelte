@@ -14,9 +14,9 @@
   import { router } from '../../lib/router.svelte';
   import { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import type { ClosedWorld } from '../../lib/talks/closed.svelte';
-  import { type AnyTalk, type Company, idOf, charactersOf } from '../../lib/talks/company';
-  import { RoomTalk } from '../../lib/talks/room.svelte';
+  import { type Company, charactersOf } from '../../lib/talks/company';
   import { invitationLinks } from '../../lib/talks/rooms';
+  import type { Talk } from '../../lib/talks/talk.svelte';
   import { voicedInTalk } from '../../lib/voice/assigned.svelte';
   import CasePanel from '../case/CasePanel.svelte';
   import Questions from '../case/Questions.svelte';
@@ -42,7 +42,7 @@
   import WhoJoins from './WhoJoins.svelte';
 
   interface Props {
-    talk: AnyTalk;
+    talk: Talk;
     company: Company;
     /** Its world, if that is closed. */
     closed: ClosedWorld | null;
@@ -54,7 +54,7 @@
   const isWide = new MediaQuery('(min-width: 80rem)');
   let lines: Lines | undefined = $state();
   /** If the user has just created an invitation link, open the sheet that shows it. */
-  let showsSeats = $state(untrack(() => talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
+  let showsSeats = $state(untrack(() => talk.wasChat && invitationLinks.has(talk.id ?? '')));
   let hasSpoken = $state(false);
   let showsMenu = $state(false);
   let showsNotes = $state(false);
@@ -64,10 +64,9 @@
 
   /** In a mystery, the notebook takes the space beside the talk. */
   const caseWorld = $derived(company.world?.mystery ? company.world : null);
-  const table = $derived(talk instanceof RoomTalk ? talk : null);
+  const table = $derived(talk.table);
   const characterId = $derived(company.character?.id ?? null);
-  const talkId = $derived(idOf(talk));
-  const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId, talkId === null ? {} : { talk: talkId }));
+  const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId, talk.id === null ? {} : { talk: talk.id }));
   const listeners = $derived(table?.members.filter((one) => one.role === 'user' && one.present && one !== table.you).map(({ name }) => name) ?? []);
   const whisperedTo = $derived(table?.members.filter(({ seat }) => talk.whisper?.includes(seat)) ?? []);
   const label = $derived.by(() => {
@@ -79,7 +78,7 @@
   const found = new Answer(
     () => {
       void talk.lines;
-      return caseWorld && readCase(caseWorld, idOf(talk));
+      return caseWorld && readCase(caseWorld, talk.id);
     },
     { keeps: true },
   );
@@ -195,7 +194,7 @@
     </Sheet>
   {/if}
   {#if company.world && showsSaves}<SavesSheet world={company.world.name} name={company.name} onclose={() => (showsSaves = false)} />{/if}
-  {#if table?.room && showsSeats}
+  {#if table && showsSeats}
     <Sheet title="Seats and invitation" about="Who is at this table, and who may join it" onclose={() => (showsSeats = false)}>
       <SeatsPanel talk={table} room={table.room} />
     </Sheet>

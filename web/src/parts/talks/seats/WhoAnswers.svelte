@@ -1,9 +1,9 @@
 <script lang="ts">
   import { ask, client } from '../../../lib/api/client';
-  import type { RoomTalk } from '../../../lib/talks/room.svelte';
+  import type { Table } from '../../../lib/talks/talk.svelte';
 
   /** Shows who will answer the line that is being written. A press chooses somebody else for that line. */
-  let { talk }: { talk: RoomTalk } = $props();
+  let { talk }: { talk: Table } = $props();
 
   const ASK_AFTER_MS = 300;
 
