@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, box, cardOf, chatFrames, fromMenu, goTo, inTalk, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, STRANGER, UNHURRIED, WITH_LIST, yourTalks } from './guest.mjs';
+import { answered, box, cardOf, fromMenu, goTo, inTalk, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, STRANGER, UNHURRIED, WITH_LIST, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until, visit } from './support.mjs';
 
 let server;
@@ -143,16 +143,15 @@ test('a line that is refused goes back to where it was written', async () => {
 test('lines that came too fast are said again one after another, each as often as it was refused', async () => {
   const page = await member();
   const heard = [];
-  await page.routeWebSocket(/\/ws\//, async (here) => {
-    const { connection, line } = await chatFrames(page, here);
+  await page.routeWebSocket(/\/ws\//, (here) => {
     const tell = (frame) => here.send(JSON.stringify(frame));
     here.onMessage((text) => {
       const { id, content } = JSON.parse(text);
       heard.push(content);
       if (heard.length < 3) tell({ type: 'error', code: 'too_fast', message: 'Wait a moment.', retry_after: 1 });
-      else tell(line('user', heard.length, id, content));
+      else tell({ type: 'echo', id, content, order: heard.length, role: 'user', timestamp: new Date().toISOString() });
     });
-    tell(connection);
+    tell({ type: 'connection', session_id: crypto.randomUUID(), character: 'Tony Stark' });
   });
   await page.reload();
   await sitDown(page);
@@ -164,15 +163,14 @@ test('lines that came too fast are said again one after another, each as often a
 
 test('older talks stay in the list when something is said, and empty ones hide none', async () => {
   const page = await member();
-  const members = [{ seat: 2, role: 'ai', name: 'Somebody', character_id: crypto.randomUUID() }];
-  const talk = (title) => ({ id: crypto.randomUUID(), chat: true, members, partner_label: 'Somebody', title, untouched: title === '', updated_at: '2026-01-01T00:00:00Z' });
-  const empty = Array.from({ length: 50 }, () => talk(''));
+  const talk = (title, lines) => ({ id: crypto.randomUUID(), character_id: crypto.randomUUID(), character: 'Somebody', title, lines, updated_at: '2026-01-01T00:00:00Z' });
+  const empty = Array.from({ length: 50 }, () => talk('', 0));
   const parts = {
     '': { items: empty, nextCursor: 'a' },
-    a: { items: [talk('The first')], nextCursor: 'b' },
-    b: { items: [talk('The second')], nextCursor: null },
+    a: { items: [talk('The first', 2)], nextCursor: 'b' },
+    b: { items: [talk('The second', 2)], nextCursor: null },
   };
-  await page.route(/\/me\/rooms\?(?!.*character)/, (route) =>
+  await page.route(/\/me\/sessions\?(?!.*character)/, (route) =>
     route.fulfill({ json: parts[new URL(route.request().url()).searchParams.get('cursor') ?? ''] }),
   );
   await page.reload();
@@ -181,7 +179,7 @@ test('older talks stay in the list when something is said, and empty ones hide n
   await talks.getByRole('button', { name: 'Older talks' }).click();
   await talks.getByText('The second').waitFor();
   await sitDown(page);
-  const asked = page.waitForResponse(/\/me\/rooms\?.*cursor=a/);
+  const asked = page.waitForResponse(/\/me\/sessions\?.*cursor=a/);
   await say(page, 'One more.');
   await asked;
   await answered(page, 1);

@@ -106,17 +106,6 @@ export const lines = (page) =>
 const answers = async (page) => (await lines(page)).filter(([role]) => role === 'ai').length;
 export const answered = (page, count) => until(`${count} answers`, async () => (await answers(page)) >= count);
 
-/** For a test that plays the server on a chat's socket: the first frame, and a function that makes the frame of a line. */
-export async function chatFrames(page, socket) {
-  const { members } = await (await page.request.get(socket.url().replace(/^ws(.*)\/ws\/(rooms\/[^?]+).*/, 'http$1/me/$2'))).json();
-  const line = (role, order, id, content) => {
-    const { seat, name } = members.find((member) => member.role === role);
-    const heard_by = members.map((member) => member.name);
-    return { type: role === 'ai' ? 'ai_response' : 'echo', id, order, role, content, seat, from: name, to: [], whisper: false, heard_by, timestamp: new Date().toISOString() };
-  };
-  return { connection: { type: 'connection', members }, line, seat: members.find(({ role }) => role === 'ai').seat };
-}
-
 /** For a server that `lengthen` is to talk with. */
 export const UNHURRIED = { PARLOR_LIMITS__LINES_PER_MINUTE: '1000000' };
 

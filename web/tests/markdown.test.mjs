@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { inTalk, chatFrames, newcomer, press, say, sitDown } from './guest.mjs';
+import { inTalk, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, SCHEMES, Server, until, visit } from './support.mjs';
 
 /** The requests to the host that the answers' pictures and links point to. Even a connection without a request counts. */
@@ -30,24 +30,23 @@ async function asked(t, options) {
   const page = await newcomer(browser, server, options);
   t.after(() => page.context().close());
   let socket;
-  let frames;
   let question;
   const send = (frame) => socket.send(JSON.stringify(frame));
-  await page.routeWebSocket(/\/ws\//, async (opened) => {
+  const line = (type, role, order, id, content) => send({ type, role, order, id, content, timestamp: new Date().toISOString() });
+  await page.routeWebSocket(/\/ws\//, (opened) => {
     socket = opened;
-    frames = await chatFrames(page, opened);
     opened.onMessage((data) => {
       const { id, content } = JSON.parse(data);
-      send(frames.line('user', 1, id, content));
+      line('echo', 'user', 1, id, content);
       question = id;
     });
-    send(frames.connection);
+    send({ type: 'connection', session_id: randomUUID() });
   });
   await page.reload();
   await sitDown(page);
   await say(page, 'Tell me.');
   await until('the question', () => question);
-  return { page, piece: (content) => send({ type: 'delta', seat: frames.seat, answers: question, content }), finish: (text) => send(frames.line('ai', 2, randomUUID(), text)) };
+  return { page, piece: (content) => send({ type: 'delta', answers: question, content }), finish: (text) => line('ai_response', 'ai', 2, randomUUID(), text) };
 }
 
 const CODE = 'def area(r):\n    return 3.14*r*r  # a comment that is far too long for a telephone, or even for a wide bubble\n\n\tprint("<b>")';

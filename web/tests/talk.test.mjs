@@ -9,21 +9,14 @@ import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mj
 
 const DESK = { reducedMotion: 'reduce' };
 const PHONE = { ...DESK, viewport: { width: 390, height: 844 } };
-const FIRST_WORDS = 'Once there was a miller who had three daughters and a mill by the river, '.repeat(4);
 
 /** The requests for answers that the model received. Each answer has its own number. */
 const prompts = [];
-/** While this is a promise, an answer pauses after its first words, and goes on once it resolves. */
-let pause = null;
 const model = createServer(async (request, response) => {
   if (request.method !== 'POST') return response.writeHead(404).end();
   prompts.push(await text(request));
   const choice = { delta: { content: `Reply ${prompts.length}.` }, finish_reason: 'stop' };
   response.writeHead(200, { 'content-type': 'text/event-stream' });
-  if (pause) {
-    response.write(`data: ${JSON.stringify({ choices: [{ delta: { content: FIRST_WORDS } }] })}\n\n`);
-    await pause;
-  }
   response.end(`data: ${JSON.stringify({ choices: [choice] })}\n\ndata: [DONE]\n\n`);
 });
 let server;
@@ -230,40 +223,6 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
   assert.deepEqual(await faultsOf(ann, 'story-shared'), []);
   assert.deepEqual([...ann.faults, ...bob.faults], []);
   await Promise.all([ann, bob].map((page) => page.context().close()));
-});
-
-test('an invitation keeps the socket, and the answer that is being written', async (t) => {
-  const ann = await newcomer(browser, server, DESK);
-  t.after(() => ann.context().close());
-  const sockets = [];
-  ann.on('websocket', (socket) => socket.url().includes('/ws/') && sockets.push(socket));
-  const { promise, resolve: goOn } = Promise.withResolvers();
-  pause = promise;
-  t.after(() => goOn());
-
-  await ann.goto(`${server.url}/worlds/friends/people/rachel`);
-  await press(ann, 'Talk with them');
-  await say(ann, 'Tell me a story.');
-  const growing = log(ann).locator('li.line.typing', { hasText: 'Once there was a miller' });
-  await growing.waitFor();
-  pause = null;
-  const id = idOf(ann);
-
-  await openSheet(ann);
-  await press(ann, 'Invite a person');
-  await press(ann, 'Don’t share');
-  await press(ann, 'Close');
-  await ann.waitForURL(`${server.url}/rooms/${id}`);
-  await ann.getByText('At the table with Rachel').waitFor();
-  await growing.waitFor();
-
-  goOn();
-  await answered(ann, 1);
-  assert.match((await lines(ann))[1][1], /^Once there was a miller.*Reply \d+\.$/);
-  await say(ann, 'And then?');
-  await answered(ann, 2);
-  assert.deepEqual(sockets.map((socket) => [new URL(socket.url()).pathname, socket.isClosed()]), [[`/ws/rooms/${id}`, false]]);
-  assert.deepEqual(ann.faults, []);
 });
 
 test('an invitation asks once whether to share the story, and the guest then has it', async () => {

@@ -8,9 +8,9 @@ use crate::setting::{Servers, Setting};
 use anyhow::{Context, ensure};
 use chrono::TimeDelta;
 use parking_lot::Mutex;
-use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::{ConversationId, MessageId, Slug, SpeakerRole};
-use parlor_ports::room_store::RoomCommit;
+use parlor_model::LineMarks;
+use parlor_model::{ConversationId, MessageId, Session, Slug, SpeakerRole};
+use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use parlor_sandbox::ServerProcess;
 use parlor_sandbox::process::{RunningServer, address_in};
@@ -150,13 +150,20 @@ impl<'a> MemoryHouse<'a> {
 
         for (first_chat, past) in pasts {
             let like = store
-                .room(first_chat)
+                .session(first_chat)
                 .await?
                 .context("the chat is stored")?;
             for (number, chat) in past.chats.iter().enumerate() {
                 let id = ConversationId(MessageId::derive(first_chat.0, &number.to_string()).0);
-                let is_stored = store.import_room(closed_chat(id, &like, chat)).await?;
-                ensure!(is_stored, "the store refuses a past chat");
+                let session = Session {
+                    id,
+                    created_at: chat.at,
+                    updated_at: chat.at,
+                    ..like.clone()
+                };
+                store.begin_session(&session, chat.at).await?;
+                store.append_lines(new_lines(id, chat)).await?;
+                store.close_session(id, chat.at).await?;
             }
         }
         if self.postgres.is_none() {
@@ -260,31 +267,20 @@ fn username(number: usize) -> String {
     format!("person-{number}")
 }
 
-/// A past chat between the same two as `like`.
-fn closed_chat(id: ConversationId, like: &Talk, chat: &PastChat) -> RoomCommit {
-    let lines = (0_u32..).zip(&chat.lines).map(|(place, line)| {
-        let line_id = MessageId::derive(id.0, &format!("line {place}"));
-        let role = if line.is_by_person {
+fn new_lines(session: ConversationId, chat: &PastChat) -> Vec<NewLine> {
+    let lines = (0..).zip(&chat.lines).map(|(place, line)| NewLine {
+        session,
+        id: MessageId::derive(session.0, &format!("line {place}")),
+        role: if line.is_by_person {
             SpeakerRole::User
         } else {
             SpeakerRole::Ai
-        };
-        let at = chat.at + TimeDelta::seconds(place.into());
-        TalkLine::in_chat(line_id, place + 1, role, &line.text, at, like.owner)
+        },
+        text: line.text.clone(),
+        at: chat.at + TimeDelta::seconds(place),
+        title: None,
+        event: None,
+        marks: LineMarks::default(),
     });
-    let lines: Vec<_> = lines.collect();
-
-    let mut room = Talk {
-        id,
-        revision: 1,
-        created_at: chat.at,
-        updated_at: lines.last().map_or(chat.at, |line| line.at),
-        ..like.clone()
-    };
-    room.state.lines = lines.last().map_or(0, |line| line.order);
-    if let Some(mark) = &mut room.chat {
-        mark.ended_at = Some(room.updated_at);
-    }
-
-    RoomCommit { room, lines }
+    lines.collect()
 }

@@ -1,22 +1,22 @@
 //! Simulates a reduced day of each bundled world, using the server's own step and roles.
 
 use super::RETENTION;
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, bail};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_dialect::registry;
 use parlor_engine::companions::newcomers;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::travel;
-use parlor_model::talks::talk::{ChatMark, Talk, TalkLine, TalkSetup};
+use parlor_model::talks::talk::TalkOptions;
 use parlor_model::{
-    Account, AccountId, AccountRole, Clock, ConversationId, Dice, ManualClock, MessageId,
-    OutboxRow, RunId, Slug, SpeakerRole,
+    Account, AccountId, AccountRole, Clock, ConversationId, ConversationStatus, Dice, LineMarks,
+    ManualClock, MessageId, OutboxRow, RunId, Session, Slug, SpeakerRole,
 };
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::feeds::PostFilter;
+use parlor_ports::sessions::{NewLine, SessionFilter};
 use parlor_ports::store::Store;
-use parlor_ports::talks::TalkSelection;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::{SEED, runtime};
 use parlor_workers::companions::schedule::ScheduleRole;
@@ -131,6 +131,10 @@ impl FiveWorlds {
     /// found.
     pub(super) async fn read(&self, number: usize) -> anyhow::Result<usize> {
         let store = self.runner.store();
+        let chats = SessionFilter {
+            owner: Uuid::from_u128(PEOPLE),
+            character: None,
+        };
         Ok(match number % 5 {
             0 => store
                 .world_messages(&self.friends.name, None, PAGE)
@@ -146,11 +150,7 @@ impl FiveWorlds {
                 .await?
                 .items
                 .len(),
-            3 => store
-                .talks(Uuid::from_u128(PEOPLE), &TalkSelection::Chats, None, PAGE)
-                .await?
-                .items
-                .len(),
+            3 => store.sessions(&chats, None, PAGE).await?.items.len(),
             _ => store
                 .world_messages(&self.chatlings.producer.world().name, None, PAGE)
                 .await?
@@ -236,38 +236,42 @@ impl FiveWorlds {
         let store = self.runner.store();
         let now = self.clock.now();
         let character = &self.companions.cast[0];
-        let mark = ChatMark {
+        let session = Session {
+            id: ConversationId(self.key()),
+            world: self.companions.name.clone(),
+            character: character.slug.clone(),
             address: character.slug.clone(),
+            owner: person.0,
             username: person.to_string(),
-            ended_at: Some(now),
+            title: None,
+            status: ConversationStatus::Active,
+            line_count: 0,
+            created_at: now,
+            updated_at: now,
+            ended_at: None,
+            branched_from: Vec::new(),
+            options: TalkOptions::default(),
         };
-        let id = ConversationId(self.key());
-        let partner = (self.companions.name.clone(), character.slug.clone());
-        let mut chat = Talk::new_chat(id, partner, person.0, mark, TalkSetup::default(), now);
-        chat.state.lines = CHAT_LINES;
-
-        let lines = (1..=CHAT_LINES).map(|order| {
-            let role = if order.is_multiple_of(2) {
-                SpeakerRole::Ai
-            } else {
+        let line = |number: u32| NewLine {
+            session: session.id,
+            id: MessageId(self.key()),
+            role: if number.is_multiple_of(2) {
                 SpeakerRole::User
-            };
-            TalkLine::in_chat(
-                MessageId(self.key()),
-                order,
-                role,
-                &character.about,
-                now,
-                person.0,
-            )
-        });
-        let lines: Vec<_> = lines.collect();
+            } else {
+                SpeakerRole::Ai
+            },
+            text: character.about.clone(),
+            at: now,
+            title: None,
+            event: None,
+            marks: LineMarks::default(),
+        };
 
-        let members: Vec<_> = chat.members.iter().collect();
-        ensure!(
-            store.commit_room(&chat, &members, &lines).await?,
-            "the store refuses a chat"
-        );
+        store.begin_session(&session, now).await?;
+        store
+            .append_lines((0..CHAT_LINES).map(line).collect())
+            .await?;
+        store.close_session(session.id, now).await?;
         Ok(())
     }
 }

@@ -2,9 +2,8 @@
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::ConversationId;
 use parlor_model::process::cached::{CachedMap, DataCache};
-use parlor_model::talks::talk::TalkLine;
+use parlor_model::{ConversationId, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::cache::{
     Cache, CacheCapabilities, CounterValue, LINES_MAX, LINES_TTL, SessionHolder,
@@ -14,7 +13,7 @@ use std::time::{Duration, Instant};
 
 const COUNTERS_MAX: usize = 100_000;
 /// Approximate size of a line, excluding its text.
-const LINE_BYTES: usize = 2 * size_of::<TalkLine>();
+const LINE_BYTES: usize = 2 * size_of::<SessionLine>();
 
 /// An in-process cache. Its lines count against the server's budget for people's data.
 pub struct MemoryCache {
@@ -43,7 +42,7 @@ impl Default for MemoryCache {
 
 #[derive(Default)]
 struct History {
-    lines: BTreeMap<u32, TalkLine>,
+    lines: BTreeMap<u32, SessionLine>,
     bytes: usize,
     /// When the lines expire. `None` before there are any.
     until: Option<Instant>,
@@ -54,7 +53,7 @@ impl History {
         self.until.is_some_and(|until| until > now)
     }
 
-    fn add(&mut self, lines: &[TalkLine], now: Instant) {
+    fn add(&mut self, lines: &[SessionLine], now: Instant) {
         if !self.is_current(now) {
             *self = Self::default();
         }
@@ -83,7 +82,10 @@ impl Cache for MemoryCache {
         }
     }
 
-    async fn add_lines(&self, lines: &BTreeMap<ConversationId, Vec<TalkLine>>) -> PortResult<()> {
+    async fn add_lines(
+        &self,
+        lines: &BTreeMap<ConversationId, Vec<SessionLine>>,
+    ) -> PortResult<()> {
         let now = Instant::now();
         for (session, lines) in lines {
             let entry = self.lines.slot(*session);
@@ -101,7 +103,7 @@ impl Cache for MemoryCache {
         session: ConversationId,
         through: u32,
         count: u32,
-    ) -> PortResult<Option<Vec<TalkLine>>> {
+    ) -> PortResult<Option<Vec<SessionLine>>> {
         let count = count.min(through);
         if count == 0 {
             return Ok(Some(Vec::new()));
@@ -207,7 +209,7 @@ impl Cache for MemoryCache {
     }
 }
 
-fn line_bytes(line: &TalkLine) -> usize {
+fn line_bytes(line: &SessionLine) -> usize {
     let texts = line.changes.versions.iter().chain([&line.text]);
     LINE_BYTES + texts.map(String::len).sum::<usize>()
 }

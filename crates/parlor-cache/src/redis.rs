@@ -12,8 +12,7 @@ use self::server::RedisAddress;
 use ::redis::{Cmd, FromRedisValue, Pipeline, Script, Value};
 use async_trait::async_trait;
 use futures::{StreamExt, TryStreamExt, stream};
-use parlor_model::ConversationId;
-use parlor_model::talks::talk::TalkLine;
+use parlor_model::{ConversationId, SessionLine};
 use parlor_ports::cache::{
     Cache, CacheCapabilities, CounterValue, LINES_MAX, LINES_TTL, SessionHolder,
 };
@@ -136,7 +135,10 @@ impl Cache for RedisCache {
         }
     }
 
-    async fn add_lines(&self, lines: &BTreeMap<ConversationId, Vec<TalkLine>>) -> PortResult<()> {
+    async fn add_lines(
+        &self,
+        lines: &BTreeMap<ConversationId, Vec<SessionLine>>,
+    ) -> PortResult<()> {
         let mut sessions = Vec::with_capacity(lines.len());
         for (session, lines) in lines {
             let encoded: Result<Vec<_>, serde_json::Error> = lines
@@ -157,14 +159,14 @@ impl Cache for RedisCache {
         session: ConversationId,
         through: u32,
         count: u32,
-    ) -> PortResult<Option<Vec<TalkLine>>> {
+    ) -> PortResult<Option<Vec<SessionLine>>> {
         let count = count.min(through);
         if count == 0 {
             return Ok(Some(Vec::new()));
         }
         let call = Cmd::zrangebyscore(self.key('l', session), through - count + 1, through);
         let found: Vec<Vec<u8>> = self.link.call("read lines", &call).await?;
-        let lines: Result<Vec<TalkLine>, _> = found
+        let lines: Result<Vec<SessionLine>, _> = found
             .iter()
             .map(|json| serde_json::from_slice(json))
             .collect();
@@ -307,10 +309,10 @@ fn reply_text(reply: &HashMap<String, Value>, name: &str) -> String {
 }
 
 /// A session's key, and its lines with their order.
-type TalkLines = (String, Vec<(u32, Vec<u8>)>);
+type SessionLines = (String, Vec<(u32, Vec<u8>)>);
 
 /// Builds the pipeline that stores these sessions' lines.
-fn store_lines_pipeline(sessions: &[TalkLines]) -> Pipeline {
+fn store_lines_pipeline(sessions: &[SessionLines]) -> Pipeline {
     let mut call = redis::pipe();
     // Atomic, or a set could be left without an expiry.
     call.atomic();

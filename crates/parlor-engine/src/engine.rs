@@ -11,7 +11,6 @@ use crate::settings::feed::Feed;
 use crate::settings::travel::Travel;
 use crate::{cards, quarrels, sentiment, settings};
 use chrono::{DateTime, Utc};
-use parlor_model::talks::talk::Talk;
 use parlor_model::text::printable;
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Dice, Effects, Envelope, EventBody,
@@ -32,7 +31,7 @@ pub struct Engine {
     bots: Option<Bots>,
     feed: Option<Feed>,
     grudges: Option<Grudges>,
-    rooms: RoomRules,
+    rooms: Option<RoomRules>,
 }
 
 impl Engine {
@@ -81,12 +80,7 @@ impl Engine {
     }
 
     pub fn rooms(&self) -> Option<&RoomRules> {
-        Some(&self.rooms).filter(|rules| rules.allows_tables)
-    }
-
-    /// The rules for a talk of this world. `None` for a table in a world that allows only chats.
-    pub fn rules_for(&self, talk: &Talk) -> Option<&RoomRules> {
-        Some(&self.rooms).filter(|rules| rules.allows_tables || talk.is_chat())
+        self.rooms.as_ref()
     }
 
     /// True if somebody outside may hear a line of this conversation and remark on it.
@@ -257,10 +251,9 @@ impl Engine {
             EventBody::Said(_) => return self.answer_line(scene).map(Some),
             // A mechanic may still add a remark by the character who overheard.
             EventBody::Overheard(_) => return heard_message(scene).map(|_| None),
-            EventBody::Wrote(_)
-            | EventBody::Answered(_)
-            | EventBody::TurnDue(_)
-            | EventBody::TurnWritten(_) => "a chat event is for the role 'mind', not for a step",
+            EventBody::Wrote(_) | EventBody::Answered(_) => {
+                "a chat event is for the role 'mind', not for a step"
+            }
             EventBody::Arrival(_) => "an arrival is for a place, not for a character",
             EventBody::Again(_) => "a redelivery must be decided as its original event",
         };

@@ -271,7 +271,7 @@ fn talk_routes(app: &AppState) -> Router {
     .merge(rooms::connection::router(endpoint.clone()).route_layer(operators.clone()));
 
     let serves_chats_here = app.chat_endpoint
-        && app.rooms.is_some()
+        && app.chat.is_some()
         && app.store.keeps_lines()
         && app
             .worlds

@@ -14,6 +14,7 @@ use parlor_ports::bus::Bus;
 use parlor_ports::store::Store;
 use parlor_services::bots::BotApi;
 use parlor_services::bundled_worlds::BundledWorlds;
+use parlor_services::chat::Chat;
 use parlor_services::companion_sampler::CompanionSampler;
 use parlor_services::completion::CharacterCompletion;
 use parlor_services::director::Director;
@@ -97,6 +98,8 @@ pub struct GatewayOptions {
     pub sign_in: AuthMode,
     /// An issuer whose tokens are accepted besides the server's own.
     pub issuer: Option<Issuer>,
+    /// The service for chatting with characters and deleting chats; `None` if no world can have chat.
+    pub chat: Option<Arc<dyn Chat>>,
     /// Whether this gateway serves the chat endpoint itself.
     pub chat_endpoint: bool,
     /// Rooms of several people and characters; `None` in a role that serves none.
@@ -127,16 +130,12 @@ impl GatewayOptions {
 
     /// The service for talks on these ports.
     pub(crate) fn talks(&self) -> Talks {
-        let talks = Talks::new(
+        Talks::new(
             self.store.clone(),
             self.worlds.clone(),
             self.talk_parts.clone(),
             self.ids.clone(),
-        );
-
-        match &self.rooms {
-            Some(rooms) => talks.serving(rooms.clone()),
-            None => talks,
-        }
+        )
+        .serving(self.chat.clone(), self.rooms.clone())
     }
 }

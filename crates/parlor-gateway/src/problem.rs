@@ -280,6 +280,7 @@ impl From<TalkError> for Problem {
             }
             TalkError::NotOwner | TalkError::NotTheirLine => Self::forbidden("not_owner", detail),
             TalkError::RoomFull(_) => Self::conflict("room_full", detail),
+            TalkError::TooManyRooms { .. } => Self::conflict("too_many_rooms", detail),
 
             TalkError::UnknownCharacter(_)
             | TalkError::CharacterElsewhere(_)

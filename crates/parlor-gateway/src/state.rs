@@ -19,6 +19,7 @@ use parlor_engine::companions::CompanionRules;
 use parlor_engine::mechanics::exchange_limit::expected_lines;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug};
 use parlor_ports::presence::{ROLES_MAX, RoleReport, RoleStatus};
+use parlor_services::chat::Chat;
 use parlor_services::worlds::WorldList;
 use parlor_talks::Talks;
 use parlor_world::World;
@@ -352,11 +353,10 @@ impl AppState {
         Ok(())
     }
 
-    /// True if this process takes lines, and this world or an open one has chat.
-    pub(crate) fn has_chat_in_use(&self, world: &World) -> bool {
+    /// The chat service, if this world or an open one has chat.
+    pub(crate) fn chat_in_use(&self, world: &World) -> Option<&Arc<dyn Chat>> {
         let has_chat = world.has_chat() || self.worlds.all().iter().any(|world| world.has_chat());
-
-        has_chat && self.rooms.is_some()
+        self.chat.as_ref().filter(|_| has_chat)
     }
 }
 

@@ -16,6 +16,9 @@ use parlor_world::World;
 use std::sync::Arc;
 use uuid::Uuid;
 
+/// How many of the person's latest rooms with the character are searched.
+pub(crate) const ROOMS_MAX: u32 = 200;
+
 /// Whose memory is searched, and for which listeners.
 pub(crate) struct MemorySearch {
     pub(crate) world: Arc<World>,
@@ -216,7 +219,7 @@ impl MemorySearch {
     async fn room_sources(&self, parts: &MemoryParts) -> PortResult<Vec<PastSource>> {
         let mut rooms = match self.acquaintance() {
             Some(acquaintance) if self.remembers_other_talks => {
-                parts.store().shared_rooms(&acquaintance, u32::MAX).await?
+                parts.store().shared_rooms(&acquaintance, ROOMS_MAX).await?
             }
             _ => Vec::new(),
         };
@@ -247,7 +250,7 @@ pub(crate) async fn all_sources(
     current: Option<ConversationId>,
 ) -> PortResult<Vec<PastSource>> {
     let store = parts.store();
-    let rooms = store.shared_rooms(acquaintance, u32::MAX).await?;
+    let rooms = store.shared_rooms(acquaintance, ROOMS_MAX).await?;
     let mut sources = parts.past.rooms(store, phrases, rooms, current).await?;
     sources.push(parts.past.chats(store, phrases, acquaintance, None).await?);
     Ok(sources)

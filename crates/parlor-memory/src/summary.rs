@@ -228,7 +228,7 @@ impl Summaries {
     /// False if the talk has been deleted or the memory has changed since these lines were found due.
     async fn is_still_due(&self, due: &DueSummary) -> PortResult<bool> {
         // If the talk was deleted before the memory was read, the memory's revision doesn't reveal that its lines are gone.
-        if self.store.room(due.talk).await?.is_none() {
+        if self.store.talk(due.talk, None).await?.is_none() {
             return Ok(false);
         }
         // A summary of an outdated revision could not be stored, so it is not paid for.

@@ -48,6 +48,7 @@ impl AnswerTrace {
         let talk = context.talk;
         let to_embed = embeds.then(|| UnembeddedLines {
             world: talk.world.clone(),
+            kind: talk.kind,
             range: LineRange {
                 talk: talk.id,
                 after: history.before.saturating_sub(UNANSWERED_LINES_MAX),

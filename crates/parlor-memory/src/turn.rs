@@ -3,6 +3,8 @@
 use parlor_engine::rooms::Hearers;
 use parlor_model::talks::plot::Playthrough;
 use parlor_model::talks::talk::{Privacy, RoomTurn, SeatNumber, Talk, TalkLine, TalkMember};
+use parlor_model::text::likeness::look_alike;
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{LineCare, MessageId, Name};
 use parlor_ports::memories::Acquaintance;
 use parlor_runtime::WorldRuntime;
@@ -112,6 +114,21 @@ impl TurnContext<'_> {
     }
 }
 
+/// A chat as its character sees it. `own_name` is the name of the owner's account.
+pub fn chat_for_prompts(mut chat: Talk, character: &Character, own_name: Option<&str>) -> Talk {
+    chat.fill_in_owner_name(own_name);
+    let name = character.name_in_talks();
+    for member in &mut chat.members {
+        if !member.is_person() {
+            member.name = name.clone();
+        } else if look_alike(&member.name, &name) {
+            // A person with the character's own name would be mistaken for it.
+            member.name = NAMELESS.into();
+        }
+    }
+    chat
+}
+
 /// The character in a seat, under the name that they have there.
 pub fn character_at(
     runtime: &WorldRuntime,
@@ -121,7 +138,7 @@ pub fn character_at(
     Some(
         runtime
             .engine
-            .rules_for(talk)?
+            .rooms()?
             .character(talk, member)?
             .with_name(&member.name),
     )

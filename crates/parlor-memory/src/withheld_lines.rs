@@ -103,7 +103,7 @@ async fn own_alarms(
         before: first.line.order,
         ..TalkLineFilter::first(talk.id, EXCHANGE_LINES_MAX)
     };
-    let earlier = parts.store().room_lines(filter).await?;
+    let earlier = parts.store().talk_lines(talk, filter).await?;
     let own_lines = earlier
         .iter()
         .chain(lines.iter().map(|named| &named.line))

@@ -8,7 +8,7 @@ use super::reach::snapshots;
 use crate::forgetting::Forgetting;
 use crate::parts::MemoryParts;
 use crate::reach::people_in;
-use crate::search::all_sources;
+use crate::search::{ROOMS_MAX, all_sources};
 use parlor_model::talks::talk::{Talk, TalkLine, TalkOptions};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
@@ -153,7 +153,7 @@ impl<'a> EchoMarking<'a> {
         let mut no_longer_lifted = Vec::new();
         let mut hearers = HashSet::new();
         for (talk_id, mut answers) in by_talk {
-            let talk = store.room(talk_id).await?;
+            let talk = store.talk(talk_id, None).await?;
             // Such an answer is only kept from being recalled. Any other is also left out of its own talk's prompts.
             let stays_in_its_talk = self.is_of_talk
                 || (self.is_own_fiction && is_solo_story(self.world, talk.as_ref()));
@@ -261,12 +261,11 @@ async fn has_talked_elsewhere_since(
         after: 0,
         through: 1,
     };
-    let Some((_, first_line)) = store.past_lines(&[first_range]).await?.pop() else {
+    let Some((_, first_line)) = store.past_lines(talk.kind, &[first_range]).await?.pop() else {
         return Ok(talk.state.lines > 0);
     };
 
-    // The latest room may be this talk itself.
-    for (id, _) in store.shared_rooms(acquaintance, 2).await? {
+    for (id, _) in store.shared_rooms(acquaintance, ROOMS_MAX).await? {
         if id != talk.id
             && store
                 .room(id)

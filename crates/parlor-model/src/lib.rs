@@ -39,8 +39,8 @@ pub use talks::care::LineCare;
 pub use talks::chat_task::ChatTask;
 pub use talks::line_key::{LineKey, LineOrigin};
 pub use talks::session::{
-    AnswerState, AnswerTask, HistoryMark, LineChanges, LineEdit, LineMarks, SessionEvent,
-    TableEvent, TurnStamp,
+    AnswerState, AnswerTask, HistoryMark, LineChanges, LineEdit, LineMarks, Session, SessionEvent,
+    SessionLine,
 };
 pub use talks::talk::TalkKind;
 pub use text::name::{InvalidSlug, Name, Slug};

@@ -8,9 +8,7 @@ use async_trait::async_trait;
 use std::collections::VecDeque;
 use std::slice;
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::sync::oneshot;
-use tokio::time::{Instant, sleep_until};
 
 /// Maximum number of requests in one batch.
 const BATCH_MAX: usize = 256;
@@ -22,11 +20,6 @@ pub trait BatchWriter<R>: Send + Sync + 'static {
 
     /// Writes all requests or none, and returns the outcome of each, in order.
     async fn write_batch(&self, requests: &[R]) -> PortResult<Vec<Self::Outcome>>;
-
-    /// The least time from the start of a batch of this size to the start of the next, in which requests gather.
-    fn spacing(&self, _requests: usize) -> Duration {
-        Duration::ZERO
-    }
 }
 
 type OutcomeSender<O> = oneshot::Sender<PortResult<O>>;
@@ -58,9 +51,6 @@ impl<R: Send + Sync + 'static, O: Send + 'static> Batcher<R, O> {
         let (reply, outcome) = oneshot::channel();
         self.waiting.lock().push_back((request, reply));
 
-        // Requests that became ready together, such as those of one delivery, are all queued before the first is taken.
-        tokio::task::yield_now().await;
-
         // Every request spawns a task, so no request is left waiting. Most tasks find their request written already.
         let batcher = self.clone();
         tokio::spawn(async move { batcher.write_waiting(&writer).await });
@@ -77,7 +67,6 @@ impl<R: Send + Sync + 'static, O: Send + 'static> Batcher<R, O> {
             return;
         }
 
-        let next_batch_at = Instant::now() + writer.spacing(requests.len());
         let outcomes: Vec<_> = match writer.write_batch(&requests).await {
             Ok(outcomes) => outcomes.into_iter().map(Ok).collect(),
             // One request that can never be written must not make the others fail.
@@ -90,10 +79,6 @@ impl<R: Send + Sync + 'static, O: Send + 'static> Batcher<R, O> {
         for (reply, outcome) in replies.into_iter().zip(outcomes) {
             // A caller that is gone doesn't need the outcome.
             let _ = reply.send(outcome);
-        }
-
-        if next_batch_at > Instant::now() {
-            sleep_until(next_batch_at).await;
         }
     }
 

@@ -1,6 +1,6 @@
 //! The cache port: data that many processes read often and may lose at any time.
 //!
-//! It holds three things: the latest lines of chats, which processes hold a talk's connections, and counters.
+//! It holds three things: the latest lines of sessions, which processes hold a session's connections, and counters.
 //! None of it is authoritative. After a failure or a miss, the caller asks the store or does without, so an
 //! unavailable cache makes a server slower but never wrong. Every error is therefore retryable and arrives within
 //! [`CALL_TIME_MAX`], and nobody waits for a cache to come back.
@@ -8,8 +8,7 @@
 use crate::error::PortResult;
 use crate::server::ServerReport;
 use async_trait::async_trait;
-use parlor_model::ConversationId;
-use parlor_model::talks::talk::TalkLine;
+use parlor_model::{ConversationId, SessionLine};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use uuid::Uuid;
@@ -54,7 +53,8 @@ pub trait Cache: Send + Sync {
 
     /// Adds lines of sessions, in any order. A line replaces an existing one with the same order. Only the newest
     /// [`LINES_MAX`] of a session stay; all are kept for [`LINES_TTL`] from now.
-    async fn add_lines(&self, lines: &BTreeMap<ConversationId, Vec<TalkLine>>) -> PortResult<()>;
+    async fn add_lines(&self, lines: &BTreeMap<ConversationId, Vec<SessionLine>>)
+    -> PortResult<()>;
 
     /// The `count` lines that end with the line `through`, oldest first; fewer only at the start of the session.
     /// `None` if any is missing, in which case the caller should ask the store.
@@ -63,7 +63,7 @@ pub trait Cache: Send + Sync {
         session: ConversationId,
         through: u32,
         count: u32,
-    ) -> PortResult<Option<Vec<TalkLine>>>;
+    ) -> PortResult<Option<Vec<SessionLine>>>;
 
     /// Forgets the lines and holders of these sessions.
     ///

@@ -18,6 +18,8 @@ pub struct CareContext {
     pub stretch: Option<CareStretch>,
     /// What they said among the talk's latest [`SENTENCE_LINES_MAX`] lines, newest first.
     pub earlier_lines: Vec<String>,
+    /// For a chat: its current [`parlor_model::talks::talk::TalkOptions::is_story`], which any process may have changed.
+    pub is_story: Option<bool>,
 }
 
 /// Stores each person's stretch of care.

@@ -1,7 +1,7 @@
 //! The data format: one number for the schemas of both stores, by which the upgrade notes go.
 
 /// The format that this version writes. It opens all earlier ones; `tests/stored/` has an example of each.
-pub const DATA_FORMAT: u32 = 39;
+pub const DATA_FORMAT: u32 = 38;
 
 /// Says that a store comes from a later version, and what this one can open.
 pub fn too_new_message() -> String {

@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::talks::talk::{RoomCharacter, SeatNumber, Talk, TalkLine, TalkOptions};
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Session, Slug};
 use uuid::Uuid;
 
 /// A person and a character.
@@ -33,6 +33,16 @@ impl Acquaintance {
             }));
         }
         acquaintances
+    }
+}
+
+impl From<&Session> for Acquaintance {
+    fn from(session: &Session) -> Self {
+        Self {
+            owner: session.owner,
+            world: session.world.clone(),
+            character: session.character.clone(),
+        }
     }
 }
 
@@ -138,7 +148,7 @@ pub trait Memories: Send + Sync {
         people: &[Uuid],
     ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>>;
 
-    /// The tables at which the person has a seat and the character is or was a member, most recently active first,
+    /// The rooms in which the person has a seat and the character is or was a member, most recently active first,
     /// each with its revision.
     async fn shared_rooms(
         &self,
@@ -146,7 +156,7 @@ pub trait Memories: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<(ConversationId, u32)>>;
 
-    /// The personas and the option `is_separate` of the person's chats with the character that are separate, or in which
+    /// The options, without the greeting's text, of the person's chats with the character that are separate, or in which
     /// they have or had a persona. In any order.
     async fn chat_options(
         &self,

@@ -1,6 +1,7 @@
 //! The lines of talks as memory reads them, and their embeddings. Part of the store.
 //!
-//! Deleting a line or changing its text deletes its embeddings in the same transaction.
+//! Deleting a line or changing its text deletes its embeddings in the same transaction. A chat that becomes a room
+//! keeps them.
 
 use crate::error::PortResult;
 use crate::memories::Acquaintance;
@@ -8,7 +9,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::talks::talk::TalkLine;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use uuid::Uuid;
 
 /// The state of a chat. As long as it is unchanged, so are the chat's lines.
@@ -62,11 +63,14 @@ pub trait PastLines: Send + Sync {
 
     /// The lines in these ranges, range by range and oldest first. Includes deleted lines, but not a line's other
     /// versions.
-    async fn past_lines(&self, ranges: &[LineRange])
-    -> PortResult<Vec<(ConversationId, TalkLine)>>;
+    async fn past_lines(
+        &self,
+        kind: TalkKind,
+        ranges: &[LineRange],
+    ) -> PortResult<Vec<(ConversationId, TalkLine)>>;
 
     /// At least as many bytes as the texts of those lines have.
-    async fn past_bytes(&self, ranges: &[LineRange]) -> PortResult<u64>;
+    async fn past_bytes(&self, kind: TalkKind, ranges: &[LineRange]) -> PortResult<u64>;
 
     /// True if a line was said at `since` or later in one of the chats besides `except`. A chat that is as it was imported
     /// doesn't count.
@@ -88,6 +92,7 @@ pub trait PastLines: Send + Sync {
     /// embedded.
     async fn talks_to_embed(
         &self,
+        kind: TalkKind,
         world: &Slug,
         model: &str,
         after: ConversationId,
@@ -97,6 +102,7 @@ pub trait PastLines: Send + Sync {
     /// The orders of the latest `limit` lines in a range that this model has not embedded, the latest first.
     async fn orders_to_embed(
         &self,
+        kind: TalkKind,
         range: LineRange,
         model: &str,
         limit: u32,
@@ -106,6 +112,7 @@ pub trait PastLines: Send + Sync {
     /// and is skipped if that line is gone, has changed or is being changed. Returns how many were stored.
     async fn save_embeddings(
         &self,
+        kind: TalkKind,
         model: &str,
         embeddings: &[(LineEmbeddings, u32)],
     ) -> PortResult<u32>;

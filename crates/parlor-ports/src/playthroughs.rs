@@ -6,7 +6,7 @@
 
 mod content;
 
-pub use self::content::{SaveContent, SavedMemory, SavedRoom};
+pub use self::content::{SaveContent, SavedChat, SavedMemory, SavedRoom};
 
 use crate::PortResult;
 use async_trait::async_trait;
@@ -87,10 +87,10 @@ pub struct SaveChoice {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LoadedSave {
     pub data: Value,
-    /// Oldest first.
+    /// Chats and then rooms, each oldest first.
     pub talks: Vec<RestoredTalk>,
-    /// The talks that were deleted, whose connections are still to be ended.
-    pub deleted_talks: Vec<ConversationId>,
+    /// The chats that were deleted, whose connections are still to be ended.
+    pub deleted_chats: Vec<ConversationId>,
 }
 
 /// A restored talk has a new id, so that an answer which is still being written for the old one is never stored.

@@ -1,18 +1,16 @@
-//! Where talks are stored. Part of the store; they appear in no list, search or live view of a world.
+//! Where rooms are stored. Part of the store; like sessions, they appear in no list, search or live view of a world.
 //!
 //! Deleting an account deletes its rooms. Other rooms lose its member and the lines that name it as
 //! [`TalkLine::account`] and a title that it gave ([`Talk::forget_title_by`]), and their revision is incremented.
 
 use crate::error::PortResult;
-use crate::page::{Cursor, Page};
-use crate::talks::TalkSelection;
+use crate::session_edits::SessionState;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
-use parlor_model::{ConversationId, MessageId, OutboxRow, Slug};
+use parlor_model::{ConversationId, MessageId};
 use std::ops::RangeInclusive;
-use std::sync::Arc;
 use uuid::Uuid;
 
 /// How many lines, and about how many bytes, are read at a time when iterating over a talk.
@@ -105,24 +103,13 @@ impl RoomCommit {
     }
 }
 
-/// The next revision of an existing room, in which no earlier line changes, and a chat stays a chat.
-#[derive(Debug, Clone, PartialEq)]
-pub struct RoomAppend {
-    pub room: Arc<Talk>,
-    /// The members who are new or have changed.
-    pub members: Vec<TalkMember>,
-    pub line: Option<TalkLine>,
-    /// An event that is written to the outbox with it, for the caller to send.
-    pub event: Option<OutboxRow>,
-}
-
 /// Stores rooms. A change is on disk when its call returns.
 #[async_trait]
 #[delegable]
 pub trait RoomStore: Send + Sync {
     /// Writes a room, the given members and the given lines in one transaction, if its revision is one more than the
-    /// stored one (1 for a new room). Returns false and writes nothing otherwise, if the room already has a line
-    /// with a new line's id, or if its owner is gone. A line with [`TalkLine::changes`] is not new: it replaces the line with its id, whose
+    /// stored one (1 for a new room). Returns false and writes nothing otherwise, or if the room already has a line
+    /// with a new line's id. A line with [`TalkLine::changes`] is not new: it replaces the line with its id, whose
     /// text is erased from the files. The room's characters then lose those summaries of its [`TalkLine::account`]
     /// that cover it. A note is replaced in a commit without lines, and is then erased too.
     ///
@@ -138,9 +125,11 @@ pub trait RoomStore: Send + Sync {
     /// Like [`Self::commit_room`] for several rooms in one transaction: all are written, or none.
     async fn commit_rooms(&self, commits: Vec<RoomCommit>) -> PortResult<bool>;
 
-    /// The hot path of talks: like [`Self::commit_room`] for many rooms in one transaction, each of which succeeds or
-    /// fails by itself. A room may be named only once. Returns the result for each.
-    async fn append_to_rooms(&self, appends: &[RoomAppend]) -> PortResult<Vec<bool>>;
+    /// Turns the session with this room's id and owner into the room, whose revision is 1, in one transaction. Its
+    /// lines become [`TalkLine::of_chat`], and its events that wait in the outbox are dropped. Summaries and pending
+    /// deliveries stay, and webhooks are told nothing. Returns false and does nothing unless the session still has the
+    /// `lines` and `changes` of `seen`.
+    async fn chat_to_room(&self, room: &Talk, seen: SessionState) -> PortResult<bool>;
 
     /// Writes a new room with lines that were said earlier, in one transaction. Webhooks are told nothing. Returns false
     /// and writes nothing if the room exists.
@@ -149,36 +138,7 @@ pub trait RoomStore: Send + Sync {
     /// One room with all its members.
     async fn room(&self, id: ConversationId) -> PortResult<Option<Talk>>;
 
-    /// Those of these rooms that exist, in any order.
-    async fn rooms(&self, ids: &[ConversationId]) -> PortResult<Vec<Talk>>;
-
-    /// A page of the talks in which a person has a seat, most recently active first. A selection of chats alone is in
-    /// the order of their wire format, which has the newest first. The last page may be empty.
-    async fn talks(
-        &self,
-        person: Uuid,
-        selection: &TalkSelection,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<Talk>>;
-
-    /// For each talk of a list, the first 1,000 characters of the last line that a person heard, without its other
-    /// versions.
-    async fn last_lines(&self, talks: &[Talk], person: Uuid) -> PortResult<Vec<Option<TalkLine>>>;
-
-    /// The rooms of these worlds that have a [`Talk::turn_host`] which is `host`, or whose lease ended before
-    /// `expired_before`. Each comes with that process.
-    async fn rooms_with_turns(
-        &self,
-        worlds: &[Slug],
-        host: Uuid,
-        expired_before: DateTime<Utc>,
-    ) -> PortResult<Vec<(ConversationId, Uuid)>>;
-
-    /// The rooms of these worlds that wait for a turn which was requested from `mind`. This reads all their rooms.
-    async fn rooms_waiting_for_mind(&self, worlds: &[Slug]) -> PortResult<Vec<ConversationId>>;
-
-    /// The tables at which a person has a seat, most recently active first.
+    /// The rooms in which a person has a seat, most recently active first.
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Talk>>;
 
     /// The ids of the rooms that name a person who has no seat there, newest first. These include other people's
@@ -204,7 +164,7 @@ pub trait RoomStore: Send + Sync {
 
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<TalkLine>>;
 
-    /// Deletes a room with all its lines and its waiting events, and its characters' summaries of the people who have any there.
+    /// Deletes a room with all its lines, and its characters' summaries of the people who have any there.
     async fn delete_room(&self, id: ConversationId) -> PortResult<()>;
 
     /// Records that a process holds room connections until `until`. Returns all hosts whose time has not run out at

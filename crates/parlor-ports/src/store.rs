@@ -5,7 +5,7 @@
 //! [`ConversationStore`] readers, [`Changes`] the live view, and [`StoreAdmin`] and [`Inspection`] operators.
 //! [`Recall`] finds old lines, [`PaceStore`] holds the pace that people set, [`Presence`] the running roles,
 //! [`UsageStore`] language model usage, [`ApiKeys`] who may enter, [`Catalogue`] the characters added to a running
-//! world, [`AccountStore`] people's accounts, [`RoomStore`] their talks with characters, [`Companions`] the companions
+//! world, [`AccountStore`] people's accounts, [`Sessions`] their chats with characters, [`Companions`] the companions
 //! they own, [`CompanionRunStore`] the runs in which those talk, [`TravelStore`] where everybody is, and
 //! [`PersonExportStore`] the remaining data for a person's export. A store implements them all; [`Store`] combines
 //! them.
@@ -25,7 +25,6 @@ use crate::belongings::PersonExportStore;
 use crate::bus::DeadLetter;
 use crate::care::CareStore;
 use crate::catalogue::Catalogue;
-use crate::chat_leases::ChatLeases;
 use crate::check_ins::CheckIns;
 use crate::companions::{CompanionRunStore, Companions, TopicStore};
 use crate::directory::{BotActivity, Directory};
@@ -51,7 +50,10 @@ use crate::recaps::RecapStore;
 use crate::retention::RetentionStore;
 use crate::room_store::RoomStore;
 use crate::server::{ServerReport, ServerWarning};
+use crate::session_edits::SessionEdits;
+use crate::sessions::{SessionAppends, Sessions};
 use crate::store_size::{AccountSizes, SizeSamples, StoreSize};
+use crate::talks::TalkReader;
 use crate::travel::{TravelReports, TravelStore};
 use crate::usage::UsageStore;
 use crate::value_writes::ValueWrites;
@@ -375,7 +377,9 @@ pub trait Store:
     + CompanionRunStore
     + TopicStore
     + AccountStore
-    + ChatLeases
+    + Sessions
+    + SessionAppends
+    + SessionEdits
     + CareStore
     + Memories
     + PastLines
@@ -403,6 +407,7 @@ pub trait Store:
     + IssuerStore
     + PersonExportStore
     + RoomStore
+    + TalkReader
     + Witnesses
     + WorldRecords
     + TalkStore

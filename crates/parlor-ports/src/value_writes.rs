@@ -6,6 +6,8 @@
 use crate::PortResult;
 use crate::playthroughs::WorldPlayer;
 use crate::room_store::RoomCommit;
+use crate::session_edits::LineReplacement;
+use crate::sessions::{AppendResult, NewLine};
 use async_trait::async_trait;
 use parlor_macros::delegable;
 use parlor_model::talks::plot::{BrokenBound, ValueMap, ValueRules};
@@ -34,6 +36,20 @@ pub enum SetValuesResult {
 #[async_trait]
 #[delegable]
 pub trait ValueWrites: Send + Sync {
+    /// Like [`crate::sessions::SessionAppends::append_lines`] for one answer, which has no title and no event.
+    async fn append_with_values(
+        &self,
+        line: &NewLine,
+        rules: &ValueRules,
+    ) -> PortResult<Bounded<AppendResult>>;
+
+    /// Like [`crate::session_edits::SessionEdits::replace_line`].
+    async fn replace_with_values(
+        &self,
+        replacement: &LineReplacement,
+        rules: &ValueRules,
+    ) -> PortResult<Bounded<Option<Vec<LineReplacement>>>>;
+
     /// Like [`crate::room_store::RoomStore::commit_rooms`] for rooms of one world. `members` are those of the first room
     /// that have changed.
     async fn commit_with_values(

@@ -3,7 +3,7 @@ use chrono::{DateTime, TimeDelta};
 use parlor_crisis::CrisisHelp;
 use parlor_model::conversations::conversation::SpeakerRole::{self, Ai, User};
 use parlor_model::talks::talk::TalkLine;
-use parlor_model::{ConversationId, MessageId};
+use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine};
 use uuid::Uuid;
 
 struct Everything;
@@ -19,9 +19,17 @@ fn talk(number: u128) -> ConversationId {
 }
 
 fn line(order: u32, role: SpeakerRole, text: &str) -> TalkLine {
-    let id = MessageId(Uuid::from_u128(u128::from(order) << 64));
-    let at = DateTime::UNIX_EPOCH + TimeDelta::minutes(order.into());
-    TalkLine::in_chat(id, order, role, text, at, Uuid::nil())
+    let line = SessionLine {
+        id: MessageId(Uuid::from_u128(u128::from(order) << 64)),
+        order,
+        role,
+        text: text.to_owned(),
+        fallback: false,
+        at: DateTime::UNIX_EPOCH + TimeDelta::minutes(order.into()),
+        changes: LineChanges::default(),
+        care: None,
+    };
+    TalkLine::of_chat(line, Uuid::nil())
 }
 
 /// Builds an index from lines that are each given with the number of their chat.

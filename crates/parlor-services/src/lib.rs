@@ -1,5 +1,5 @@
 //! The traits through which features call each other: a [`dialect::Dialect`] that generates text, the
-//! [`director::Director`] behind the HTTP API, and the [`worlds::Worlds`] of a process.
+//! [`director::Director`] and the [`talk::port::TalkPort`] behind the HTTP API, and the [`worlds::Worlds`] of a process.
 //!
 //! They are apart from [`parlor_ports`] because they speak of worlds and prompts, which no store, bus or cache needs.
 

@@ -5,7 +5,10 @@ use parlor_model::talks::talk::{RoomCharacter, SeatNumber, TalkChange, TalkSetup
 use parlor_model::{MessageId, Name, Slug};
 use uuid::Uuid;
 
-/// Maximum number of a person's latest talks that are read for a list that has no pages.
+/// Maximum number of rooms in which one person has a seat.
+pub const ROOMS_PER_PERSON_MAX: usize = 200;
+/// Maximum number of a person's rooms that are read. It exceeds [`ROOMS_PER_PERSON_MAX`] because a guest's rooms are
+/// added on signing in.
 pub const ROOMS_LISTED_MAX: u32 = 10_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -35,6 +35,7 @@
 
 mod bots;
 mod bundle;
+mod chat;
 mod companions;
 mod connection;
 mod core;

@@ -186,7 +186,7 @@ decode_columns! {
     Vec<Tie> => |column| Ok(Tie::from_bytes(&column.bytes()?));
     Vec<PastConversation> => |column| Ok(PastConversation::from_bytes(&column.bytes()?));
 
-    CareStretch, CheckIn, LineCare, RecoveryRecord, RetentionState, RoleReport, TalkMember, Topic => |column| column.json();
+    CareStretch, CheckIn, LineCare, RecoveryRecord, RetentionState, RoleReport, Topic => |column| column.json();
     Move, Playthrough, PostedFact, TalkLine, TalkState, Vec<(String, String)>, WorldOutline => |column| column.json();
     LineChanges, ConversationDetails, TalkOptions, Vec<ConversationId>, Vec<TalkMember> => |column| column.json_or_default();
 }

@@ -30,7 +30,7 @@ mod transaction;
 mod translate;
 
 pub use any_result::AnyResult;
-pub use chat::room_appends::event_number;
+pub use chat::session_lines::LINE as SESSION_LINE;
 pub use column::SqlColumn;
 pub use database::Database;
 pub use decode::{ColumnReader, DecodeRow};
@@ -70,10 +70,12 @@ macro_rules! shared_ports {
             playthroughs::Playthroughs,
             retention::RetentionStore,
             room_store::RoomStore,
-            chat_leases::ChatLeases,
+            session_edits::SessionEdits,
+            sessions::Sessions,
             store_size::AccountSizes,
             store_size::SizeSamples,
             recaps::RecapStore,
+            talks::TalkReader,
             travel::TravelReports,
             usage::UsageStore,
             value_writes::ValueWrites,
@@ -105,6 +107,7 @@ pub fn all_statements() -> Vec<&'static Statement> {
         chat::care::STATEMENTS,
         chat::catalogue::STATEMENTS,
         chat::catalogue_quota::STATEMENTS,
+        chat::chat_to_room::STATEMENTS,
         chat::check_ins::STATEMENTS,
         chat::deliveries::STATEMENTS,
         chat::facts::STATEMENTS,
@@ -122,15 +125,17 @@ pub fn all_statements() -> Vec<&'static Statement> {
         chat::playthroughs::loading::STATEMENTS,
         chat::playthroughs::saving::STATEMENTS,
         chat::playthroughs::values::STATEMENTS,
-        chat::chat_leases::STATEMENTS,
-        chat::room_appends::STATEMENTS,
         chat::room_commit::STATEMENTS,
-        chat::talk_lists::STATEMENTS,
         chat::room_lines::STATEMENTS,
         chat::rooms::STATEMENTS,
+        chat::session_deletion::STATEMENTS,
+        chat::session_edits::STATEMENTS,
+        chat::session_lines::STATEMENTS,
+        chat::sessions::STATEMENTS,
         chat::recaps::STATEMENTS,
         chat::summaries::STATEMENTS,
         chat::webhooks::STATEMENTS,
+        chat::whole_session::STATEMENTS,
         companions::conversations::STATEMENTS,
         companions::households::STATEMENTS,
         companions::people::STATEMENTS,

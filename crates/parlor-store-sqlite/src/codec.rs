@@ -86,7 +86,20 @@ pub(crate) fn unreadable(
     Error::FromSqlConversionFailure(column, Type::Text, error.into())
 }
 
-/// The body of an envelope from its [`parlor_store_sql::event_number`] and JSON.
+/// The number that the column `kind` of the outbox has for an envelope's body. [`body`] is the inverse.
+pub(crate) fn body_kind(body: &EventBody) -> i64 {
+    match body {
+        EventBody::Opening(_) => 0,
+        EventBody::Said(_) => 1,
+        EventBody::Overheard(_) => 2,
+        EventBody::Again(_) => 3,
+        EventBody::Wrote(_) => 4,
+        EventBody::Answered(_) => 5,
+        EventBody::Arrival(_) => 6,
+    }
+}
+
+/// The body of an envelope from its kind and JSON.
 pub(crate) fn body(
     row: &Row<'_>,
     kind_column: usize,
@@ -105,8 +118,6 @@ pub(crate) fn body(
         4 => EventBody::Wrote(json(row, json_column)?),
         5 => EventBody::Answered(json(row, json_column)?),
         6 => EventBody::Arrival(json(row, json_column)?),
-        7 => EventBody::TurnDue(json(row, json_column)?),
-        8 => EventBody::TurnWritten(json(row, json_column)?),
         other => return Err(Error::IntegralValueOutOfRange(kind_column, other)),
     })
 }

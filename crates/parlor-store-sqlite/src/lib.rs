@@ -27,6 +27,7 @@
 
 mod backup;
 mod bots;
+mod chat;
 mod checkpoints;
 mod codec;
 mod companions;

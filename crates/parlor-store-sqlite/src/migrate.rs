@@ -66,7 +66,6 @@ const ALL: &[(&str, &str)] = &[
     migration!("0064_moving_in"),
     migration!("0065_story_notebooks"),
     migration!("0066_one_table_of_budgets"),
-    migration!("0067_chats_are_rooms"),
 ];
 
 /// Runs on a new database, in which nothing has been deleted yet, to drop the erasures that migrations request.

@@ -306,7 +306,7 @@ fn every_shared_statement_is_valid_and_scans_no_table_of_lines() {
             continue;
         }
         let plan = plan_on(&conn, sql);
-        let tables = ["messages", "room_lines", "line_embeddings"];
+        let tables = ["messages", "session_lines", "room_lines", "line_embeddings"];
         if tables
             .iter()
             .any(|table| plan.contains(&format!("SCAN {table}")))
@@ -327,6 +327,9 @@ fn an_account_is_measured_without_reading_anybody_elses_rows() {
 
 #[test]
 fn the_lines_of_a_talk_are_read_by_index_from_an_order() {
+    for name in ["session_lines::LINES", "past_lines::CHAT_LINES"] {
+        assert_indexed(shared(name), "(session=? AND ord>?");
+    }
     for name in [
         "room_lines::EARLIEST",
         "room_lines::LATEST",

@@ -1,18 +1,17 @@
 //! Check-ins: a character writes to a person unprompted, if the person allows it and a check-in is due. The line goes
-//! into their latest talk.
+//! into their latest talk, which may be a chat or a room.
 //!
 //! The turn is on disk before the check-in is rescheduled, and its line's id is derived from the due time. So there
 //! is exactly one line, even if a process is killed in between or several poll at once.
 
-use crate::rooms::{RoomService, new_chat};
+use crate::chat::ChatParts;
+use crate::rooms::RoomService;
 use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::people::check_in::LATE_MAX;
-use parlor_model::talks::talk::{
-    CHARACTER_SEAT, PERSON_SEAT, SeatNumber, Talk, TalkOptions, TalkSetup,
-};
-use parlor_model::{AccountId, ConversationId, MessageId};
+use parlor_model::talks::talk::{CHARACTER_SEAT, PERSON_SEAT, SeatNumber, Talk};
+use parlor_model::{AccountId, MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::KeptCheckIn;
 use parlor_ports::memories::Acquaintance;
@@ -20,7 +19,6 @@ use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkStore;
 use parlor_ports::talks::TalkSelection;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
-use parlor_services::talk::visitor::Visitor;
 use parlor_world::World;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -37,6 +35,7 @@ const LINES_MAX: u32 = 200;
 
 /// Polls for check-ins that are due, and asks their characters to write.
 pub struct CheckInWatch {
+    pub chats: ChatParts,
     pub rooms: RoomService,
 }
 
@@ -53,7 +52,7 @@ impl CheckInWatch {
         let polling = async {
             loop {
                 tokio::time::sleep(POLL_EVERY).await;
-                let worlds = self.rooms.0.parts.worlds().with_placeholders();
+                let worlds = self.chats.runner.worlds().with_placeholders();
                 for world in &worlds {
                     if let Err(error) = self.poll(world).await {
                         tracing::warn!(%error, world.name = %world.name, "check-ins failed, trying again");
@@ -65,7 +64,7 @@ impl CheckInWatch {
     }
 
     fn store(&self) -> &dyn TalkStore {
-        &**self.rooms.0.parts.store()
+        &**self.chats.talks.store()
     }
 
     async fn poll(&self, world: &World) -> PortResult<()> {
@@ -73,7 +72,7 @@ impl CheckInWatch {
             return Ok(());
         }
         let store = self.store();
-        let now = self.rooms.0.parts.clock().now();
+        let now = self.chats.runner.clock().now();
         for mut due in store
             .due_check_ins(&world.name, now, CHECK_INS_PER_POLL)
             .await?
@@ -112,34 +111,34 @@ impl CheckInWatch {
         // If the two share no talk, the check-in begins a new chat.
         let shared = match latest_talk(store, acquaintance).await? {
             Some(shared) => shared,
-            None => {
-                let id = ConversationId::derive(line.0, "session");
-                let setup = TalkSetup {
-                    title: None,
-                    options: TalkOptions::greeted_by(&**character),
-                };
-                let now = self.rooms.0.parts.clock().now();
-                let talk = new_chat(id, (world, character), &Visitor::of(&account), setup, now);
-
-                // If another process has stored the chat first, it is the same one.
-                store
-                    .commit_room(&talk, &Vec::from_iter(&talk.members), &[])
-                    .await?;
-                SharedTalk {
-                    talk,
-                    character: CHARACTER_SEAT,
-                    person: PERSON_SEAT,
-                }
-            }
+            None => SharedTalk {
+                talk: self
+                    .chats
+                    .begin_for_check_in(world, character, &account, line)
+                    .await?,
+                character: CHARACTER_SEAT,
+                person: PERSON_SEAT,
+            },
         };
         if shared.count_unanswered(store).await? >= UNANSWERED_MAX as usize {
             return Ok(false);
         }
 
+        let talk = shared.talk;
         let reason = &due.check_in.reason;
-        self.rooms
-            .write_first(shared.talk.id, acquaintance, line, reason)
-            .await
+        match talk.kind {
+            TalkKind::Chat => {
+                self.chats
+                    .write_first(world, character, &account, talk.id, line, reason)
+                    .await?;
+                Ok(true)
+            }
+            TalkKind::Room => {
+                self.rooms
+                    .write_first(talk.id, acquaintance, line, reason)
+                    .await
+            }
+        }
     }
 }
 
@@ -199,7 +198,7 @@ impl SharedTalk {
         let latest =
             TalkLineFilter::latest_heard_by(self.talk.id, self.person, LINES_MAX).in_pieces();
         Ok(store
-            .room_lines(latest)
+            .talk_lines(&self.talk, latest)
             .await?
             .iter()
             .rev()

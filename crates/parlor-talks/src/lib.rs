@@ -1,12 +1,11 @@
 //! People's talks with characters.
 //!
 //! - [`Talks`] is the service that the HTTP API and the library call.
-//! - [`rooms`] is the engine: it accepts a line, commits it with its turns, and settles each turn.
-//! - [`talk`] holds what the engine builds on, above all the writing of an answer.
-//! - [`bus`] has the roles `mind` and `dispatcher`, which take the turns in a world that names inboxes for them.
+//! - [`talk`] holds what chats and rooms have in common: accepting a line, answering it, commands and subscribers.
+//! - [`chat`] and [`rooms`] store and transport the two kinds of talk.
 //! - [`CompletionService`] answers without storing anything, and [`check_ins`] lets characters write first.
 
-pub mod bus;
+pub mod chat;
 pub mod check_ins;
 mod completion;
 mod error;

@@ -404,7 +404,6 @@ pub async fn what_is_said_in_a_session_keeps_its_order(stage: &BusUnderTest) {
             message_id: MessageId::derive(envelope.conversation.0, &n.to_string()),
             order,
             task: None,
-            turn: None,
             marks: LineMarks {
                 fallback: answered,
                 ..LineMarks::default()

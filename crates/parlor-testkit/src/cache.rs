@@ -9,8 +9,7 @@
 //! ```
 
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::talks::talk::TalkLine;
-use parlor_model::{ConversationId, MessageId, SpeakerRole};
+use parlor_model::{ConversationId, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::cache::{Cache, LINES_MAX, SessionHolder};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -75,24 +74,25 @@ fn session(n: u128) -> ConversationId {
     ConversationId(Uuid::from_u128(n))
 }
 
-fn line(order: u32) -> TalkLine {
-    let id = MessageId(Uuid::from_u128(u128::from(order) + 1_000));
-    let role = if order % 2 == 1 {
-        SpeakerRole::User
-    } else {
-        SpeakerRole::Ai
-    };
-    let text = format!("line {order}: \"quoted\"\n\0\u{1F600} {{}}");
-    let start = DateTime::<Utc>::UNIX_EPOCH + TimeDelta::microseconds(1_700_000_000_123_456);
-    let at = start + TimeDelta::seconds(i64::from(order));
-
-    TalkLine {
+fn line(order: u32) -> SessionLine {
+    let at = DateTime::<Utc>::UNIX_EPOCH + TimeDelta::microseconds(1_700_000_000_123_456);
+    SessionLine {
+        id: MessageId(Uuid::from_u128(u128::from(order) + 1_000)),
+        order,
+        role: if order % 2 == 1 {
+            SpeakerRole::User
+        } else {
+            SpeakerRole::Ai
+        },
+        text: format!("line {order}: \"quoted\"\n\0\u{1F600} {{}}"),
         fallback: order.is_multiple_of(3),
-        ..TalkLine::in_chat(id, order, role, text, at, Uuid::from_u128(0xa))
+        at: at + TimeDelta::seconds(i64::from(order)),
+        changes: Default::default(),
+        care: None,
     }
 }
 
-fn lines(orders: impl IntoIterator<Item = u32>) -> Vec<TalkLine> {
+fn lines(orders: impl IntoIterator<Item = u32>) -> Vec<SessionLine> {
     orders.into_iter().map(line).collect()
 }
 
@@ -103,7 +103,7 @@ fn holder(n: u8) -> SessionHolder {
     }
 }
 
-fn of(n: u128, lines: Vec<TalkLine>) -> BTreeMap<ConversationId, Vec<TalkLine>> {
+fn of(n: u128, lines: Vec<SessionLine>) -> BTreeMap<ConversationId, Vec<SessionLine>> {
     BTreeMap::from([(session(n), lines)])
 }
 
@@ -112,7 +112,7 @@ async fn add(cache: &Arc<dyn Cache>, orders: impl IntoIterator<Item = u32>) {
     added.expect("lines can be added");
 }
 
-async fn got(cache: &Arc<dyn Cache>, through: u32, count: u32) -> Option<Vec<TalkLine>> {
+async fn got(cache: &Arc<dyn Cache>, through: u32, count: u32) -> Option<Vec<SessionLine>> {
     let got = cache.lines(session(1), through, count).await;
     got.expect("lines can be asked for")
 }
@@ -160,7 +160,7 @@ pub async fn a_line_again_takes_its_place(cache: Arc<dyn Cache>) {
     add(&cache, 1..=3).await;
     add(&cache, 1..=3).await;
     assert_eq!(got(&cache, 3, 3).await, Some(lines(1..=3)));
-    let other = TalkLine {
+    let other = SessionLine {
         text: "other".to_owned(),
         ..line(2)
     };

@@ -2,7 +2,12 @@
 //!
 //! The committing process hands its rows to its [`RelayHandle`], which sends those that are due and holds the rest
 //! until they are. This path never reads the table. The [`Relay`] service does: it finds rows that were put back (a
-//! paused world) and rows whose process is gone.
+//! paused world) and rows whose process is gone. Events of chats in a world that has no inboxes for them stay in the
+//! process (`local`).
+
+mod local;
+
+pub use local::{ChatInbox, LocalInboxes};
 
 use crate::step::StepRunner;
 use crate::step::spans::with_messaging_attributes;
@@ -40,6 +45,8 @@ const SEARCH_EVERY: Duration = Duration::from_secs(1);
 const SEARCH_EVERY_WHERE_ROWS_STAY: Duration = Duration::from_secs(10);
 /// A new process immediately takes over its predecessor's rows, and those that fall due within this time.
 const TAKEOVER: Duration = Duration::from_secs(5);
+/// How long the process that received a line has to answer it, before another process may take it from the outbox.
+const LOCAL_ANSWER_MAX: Duration = Duration::from_secs(60);
 /// How often sent rows are cleared when no commit clears them.
 const TIDY_EVERY: Duration = Duration::from_millis(50);
 
@@ -54,6 +61,7 @@ pub struct RelayHandle {
 struct RelayState {
     runner: Arc<StepRunner>,
     bus: Arc<dyn Bus>,
+    local: LocalInboxes,
     /// Whether this process sweeps the outbox for rows that nobody is sending.
     sweeps_outbox: bool,
 }
@@ -81,6 +89,7 @@ impl Relay {
         let (sender, delayed_rows) = mpsc::channel(BATCHES_MAX);
         let started = runner.clock().now();
         let shared = Arc::new(RelayState {
+            local: LocalInboxes::new(runner.clone()),
             runner,
             bus,
             sweeps_outbox,
@@ -209,13 +218,17 @@ impl Relay {
     async fn send_swept(&mut self, mut rows: Vec<OutboxRow>) {
         let worlds = self.shared.runner.worlds();
         let waiting = rows.extract_if(.., |row| {
-            worlds
-                .get(&row.envelope.world)
-                .is_some_and(|world| world.is_closed())
+            let event = &row.envelope;
+            worlds.get(&event.world).is_some_and(|world| {
+                let is_for_chat = event.body.session_event().is_some()
+                    && world.character(&event.recipient).is_some();
+                world.is_closed() && !is_for_chat
+            })
         });
         self.set_aside
             .extend(waiting.map(|row| (row.envelope.id, row)));
 
+        let rows = self.shared.local.take_own(rows);
         if !rows.is_empty() {
             self.shared.publish(rows).await;
         }
@@ -261,9 +274,23 @@ fn warn_if_not_cleared(cleared: PortResult<()>) {
 }
 
 impl RelayHandle {
+    pub fn local(&self) -> &LocalInboxes {
+        &self.shared.local
+    }
+
+    /// Postpones the row of a local event, if another process sweeps the outbox. A model may take longer than
+    /// [`IN_FLIGHT_MAX`] to answer, and that process must not ask it again in the meantime.
+    pub fn reserved(&self, mut row: OutboxRow) -> OutboxRow {
+        if !self.shared.sweeps_outbox && self.local().is_local(&row.envelope) {
+            row.due_at += LOCAL_ANSWER_MAX;
+        }
+        row
+    }
+
     /// Sends due rows before returning, and the others when they fall due. Rows that can't be sent now stay in the
     /// table and are sent later.
     pub async fn send(&self, rows: Vec<OutboxRow>) {
+        let rows = self.local().take_own(rows);
         let now = self.shared.runner.clock().now();
         let (due, later): (Vec<_>, Vec<_>) = rows.into_iter().partition(|row| row.due_at <= now);
         if !due.is_empty() {

@@ -61,7 +61,7 @@ async fn search_by_prefix(store: &dyn Store, prefix: &str) -> anyhow::Result<Vec
 
 /// Fails if the id is that of a person's chat or room, and says where to find what the commands show of conversations.
 async fn refuse_talk(store: &dyn Store, id: ConversationId) -> anyhow::Result<()> {
-    if store.room(id).await?.is_some() {
+    if store.talk(id, None).await?.is_some() {
         bail!(
             "{id} is a person's chat or room, and this command reads only conversations among characters. On the page, \
              its members download it from the talk's menu (GET /me/rooms/{id}/export), and open the prompt behind an \

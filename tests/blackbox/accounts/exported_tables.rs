@@ -4,6 +4,7 @@
 pub(super) const EXPORTED: &[(&str, &str)] = &[
     ("story_summaries", "summaries"),
     ("earlier_cards", "earlierCharacters"),
+    ("session_lines", "sessions"),
     ("catalogue_pictures", "characters"),
     ("messages", "conversations"),
     ("personas", "personas"),
@@ -29,6 +30,7 @@ pub(super) const EXPORTED: &[(&str, &str)] = &[
     ("payments", "payments"),
     ("recovery_attempts", "recoveries"),
     ("runaways", "runaways"),
+    ("sessions", "sessions"),
 ];
 
 /// Tables that refer to people but hold nothing that they wrote. Give the reason for each table that you add.

@@ -82,6 +82,11 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
             format!("{session}/messages/{answer}/branch"),
             &json!({}),
         ),
+        (
+            Method::POST,
+            "/me/sessions".to_owned(),
+            &json!({ "character": "tony-stark" }),
+        ),
         (Method::POST, "/me/rooms".to_owned(), &table),
         (Method::PUT, format!("{save}-more"), &json!({})),
         (
@@ -139,13 +144,8 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
     chat.talk(&ben).await.say("Is anybody there?").await;
     assert_eq!(stored_bytes(&chat, "ann").await, stored);
 
-    // A new chat can be begun in both ways, so that its first line gets help.
-    let begun = chat.talk(&ann).await.id;
-    for path in [
-        format!("rooms/{room}"),
-        format!("rooms/{begun}"),
-        "tony-stark".to_owned(),
-    ] {
+    // The second path opens a new chat, as the page does for a character whom she has not met.
+    for path in [format!("rooms/{room}"), "tony-stark".to_owned()] {
         let mut socket =
             Socket::connect(&chat.api.base, &format!("{path}?token={}", ann.token)).await;
         socket.say(DANGER).await.unwrap();

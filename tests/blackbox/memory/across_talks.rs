@@ -162,24 +162,6 @@ async fn a_branch_and_its_source_know_nothing_of_each_other() {
 }
 
 #[tokio::test]
-async fn the_oldest_of_hundreds_of_tables_is_recalled() {
-    let unhurried = "[limits]\nlines_per_minute = 100000";
-    let chat = ModelChat::start(Setting::Embedded, unhurried, |world| world).await;
-    let ann = Guest::up(&chat.api, "Ann").await;
-    let mut first = Seat::begin(&chat, &ann, "rooms", json!({})).await;
-    first.say("My axolotl is called Zanzibar.").await;
-
-    for _ in 0..210 {
-        ann.make(&chat.api, json!({ "characters": ["tony-stark"] }))
-            .await;
-    }
-
-    let mut last = Seat::begin(&chat, &ann, "sessions", json!({})).await;
-    let prompt = last.prompt_for("What is my axolotl called?").await;
-    assert!(prompt.contains("Zanzibar"), "{prompt}");
-}
-
-#[tokio::test]
 async fn an_authors_note_is_in_the_prompts_of_its_own_talk() {
     let chat = start(Setting::Embedded).await;
     let ann = Guest::up(&chat.api, "Ann").await;

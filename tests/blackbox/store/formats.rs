@@ -38,7 +38,6 @@
 //! From format 36 on oskar has joined in at Hogwarts, and his welcome is still to be said.
 //! From format 37 on pia has a separate story with a notebook of its own, and has had another chat forgotten.
 //! From format 38 on the budgets of the worlds are in one table with the others.
-//! From format 39 on chats are in the tables of rooms.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -533,7 +532,7 @@ async fn yaras_import_stays_without_summaries(api: &Api, dir: &TempDir) {
     assert_eq!(lines[0]["content"], "I mend nets.");
 
     let store = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
-    let count = "SELECT count(*) FROM room_lines WHERE line ->> '$.changes.skips_summaries'";
+    let count = "SELECT count(*) FROM session_lines WHERE changes ->> 'skips_summaries'";
     assert_eq!(store.query_row(count, [], |row| row.get(0)), Ok(2));
 }
 

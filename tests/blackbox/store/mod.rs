@@ -1,7 +1,6 @@
 //! Backups, retention, upgrades and earlier data formats.
 
 mod backup;
-mod chats_to_rooms;
 pub(crate) mod formats;
 mod mistakes;
 mod moving;

@@ -155,20 +155,20 @@ async fn goes_on_to_its_end(api: &Api, id: &str) {
 fn add_memories(file: &Path) {
     let database = rusqlite::Connection::open(file).unwrap();
     for rows in [
-        "notebook_marks SELECT owner, world, character, id, id, 1234567, 'I keep bees.', 1, 0, 1 FROM rooms WHERE character NOT NULL",
-        "answer_recalls SELECT id, id, owner, world, character, 1234567, id FROM rooms WHERE character NOT NULL",
-        "playthroughs SELECT DISTINCT owner, world, 1234567, '{\"facts\":[]}' FROM rooms WHERE character NOT NULL",
-        "saves SELECT DISTINCT owner, world, 'o''save', 1234567, 0, 2, '{}' FROM rooms WHERE character NOT NULL",
+        "notebook_marks SELECT owner, world, character, id, id, 1234567, 'I keep bees.', 1, 0, 1 FROM sessions",
+        "answer_recalls SELECT id, id, owner, world, character, 1234567, id FROM sessions",
+        "playthroughs SELECT DISTINCT owner, world, 1234567, '{\"facts\":[]}' FROM sessions",
+        "saves SELECT DISTINCT owner, world, 'o''save', 1234567, 0, 2, '{}' FROM sessions",
         "personas SELECT id, id, 'Vex', 'A smuggler.', x'ffd8ff00', 1 FROM accounts",
         "earlier_cards SELECT world, slug, 0, 1234567, card, x'ffd8ff01' FROM catalogue",
         "thumbnails SELECT world, slug, version, x'ffd8ff02' FROM catalogue",
-        "story_summaries SELECT id, id, 2, 'The lamp was lit.', id, 1 FROM rooms WHERE character NOT NULL",
+        "story_summaries SELECT id, id, 2, 'The lamp was lit.', id, 1 FROM sessions",
         "key_generation VALUES (1, 1234567)",
         "default_notes SELECT id, 'Be brief.' FROM accounts",
         "imported_files SELECT id, id, id FROM accounts",
         "person_zones SELECT id, 'Europe/Lisbon' FROM accounts",
-        "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM rooms WHERE character NOT NULL",
-        "line_embeddings SELECT id, 2, 'ollama:all-minilm', x'' FROM rooms WHERE character NOT NULL",
+        "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM sessions",
+        "line_embeddings SELECT id, 2, 'ollama:all-minilm', x'' FROM sessions",
     ] {
         let added = database.execute(&format!("INSERT INTO {rows}"), []);
         assert_ne!(added.unwrap(), 0, "{rows}");

@@ -9,7 +9,6 @@ use tempfile::TempDir;
 
 const UP: &str = "up chatlings friends companions --quiet --no-start --listen=127.0.0.1:0";
 const ARCHIVE: &str = "archive --before 2020-02-01";
-const CHATS: &str = "rooms WHERE character NOT NULL";
 const AGE: &str =
     "UPDATE messages SET created_at = 1579e12; UPDATE conversations SET created_at = 1579e12;
     UPDATE happenings SET at = 1579e12; UPDATE sessions SET updated_at = 1579e12, status = 1;
@@ -155,13 +154,16 @@ async fn deletion_waits_after_a_jump_of_the_clock_until_that_is_confirmed() {
         let server = up(&dir, "").await;
         server.log_with(jump).await;
         assert!(retention(&dir, "").await.contains(jump));
-        assert_ne!(count(&dir, CHATS), 0);
+        assert_ne!(count(&dir, "sessions"), 0);
         let doctor = format!("doctor --url {}", server.api().await.base);
         let report = ended(parlor(&dir, &doctor)).await.out;
         assert!(report.contains("FAIL retention"), "{report}");
 
         retention(&dir, "--confirm-clock").await;
-        until("the talks are gone", || async { count(&dir, "rooms") == 0 }).await;
+        until("the talks are gone", || async {
+            count(&dir, "sessions") + count(&dir, "rooms") == 0
+        })
+        .await;
     }
 }
 
@@ -183,14 +185,14 @@ async fn reading_or_renaming_a_talk_keeps_it_from_expiring() {
         .json(&json!({"title": "Kept"}));
     parlor_blackbox::Api::send(rename).await.expect(200);
     until("both uses are recorded", || async {
-        count(&dir, "rooms WHERE used_at > 0") == 2
+        count(&dir, "sessions WHERE used_at > 0") + count(&dir, "rooms WHERE used_at > 0") == 2
     })
     .await;
 
-    assert!(count(&dir, CHATS) > 1);
+    assert!(count(&dir, "sessions") > 1);
     retention(&dir, "--confirm").await;
     until("the other talks are gone", || async {
-        count(&dir, "rooms") == 2
+        count(&dir, "sessions") + count(&dir, "rooms") == 2
     })
     .await;
     assert_eq!(first_of("/me/sessions").await, chat);
@@ -203,7 +205,10 @@ async fn an_upgrade_deletes_nothing_and_talks_need_a_setting_of_their_own() {
     let messages = count(&dir, "messages");
     // Talks come last in a round.
     let server = up_and_confirm(&dir, "talk_retention = '1y'").await;
-    until("the talks are gone", || async { count(&dir, "rooms") == 0 }).await;
+    until("the talks are gone", || async {
+        count(&dir, "sessions") + count(&dir, "rooms") == 0
+    })
+    .await;
     assert_eq!(count(&dir, "messages"), messages);
     server
         .log_with("as before the upgrade (PARLOR_RETENTION")
@@ -258,6 +263,7 @@ async fn a_killed_retention_sweep_leaves_whole_conversations_and_resumes() {
     let left = || count(&dir, "conversations WHERE kind = 2 AND created_at < 16e14");
     let others = || {
         [
+            "session_lines",
             "room_lines",
             "notebook_marks",
             "companions",
@@ -265,7 +271,6 @@ async fn a_killed_retention_sweep_leaves_whole_conversations_and_resumes() {
         ]
         .map(|rows| count(&dir, rows))
     };
-    let _ = ended(parlor(&dir, "migrate")).await.well();
     let all = left();
     let kept = others();
     let mut server = up_and_confirm(&dir, "retention = 'world'").await;

@@ -117,14 +117,6 @@ fn is_forgotten(table: &str, column: &str) -> bool {
     table == "generation_batches" && column.ends_with("_owner")
 }
 
-/// Migrations move these tables' rows into those of rooms. `chats_to_rooms.rs` checks what becomes of them.
-const MOVED: [&str; 2] = ["sessions", "session_lines"];
-
-fn without_moved(mut columns: Columns) -> Columns {
-    columns.retain(|table, _| !MOVED.contains(&table.as_str()));
-    columns
-}
-
 fn assert_kept(before: &Rows, mut after: Rows, version: usize) {
     // A migration copies the rows of `llm_budgets` into this table.
     const BUDGETS: &str = "llm_budget_parts";
@@ -229,7 +221,7 @@ async fn every_earlier_schema_keeps_its_rows_in_sqlite() {
             db.execute("ATTACH ?1 AS source", [source.display().to_string()])
                 .unwrap();
             db.pragma_update(None, "foreign_keys", false).unwrap();
-            let columns = without_moved(sqlite_columns(&db));
+            let columns = sqlite_columns(&db);
             for (table, columns) in &columns {
                 let columns = quoted(columns);
                 let sql = format!(
@@ -384,10 +376,6 @@ async fn every_earlier_schema_keeps_its_rows_in_postgres() {
     let database = Database::fresh().await;
     let full = Full::new(Some(&database)).await;
     let mut source = PgConnection::connect(&database.url).await.unwrap();
-    // The killed server would count as running for some seconds.
-    let stopped = sqlx::raw_sql("UPDATE presence SET ended = true");
-    stopped.execute(&mut source).await.unwrap();
-
     let mut files: Vec<_> = std::fs::read_dir(migrations("postgres"))
         .unwrap()
         .collect::<Result<_, _>>()
@@ -409,7 +397,7 @@ async fn every_earlier_schema_keeps_its_rows_in_postgres() {
             .run(&mut db)
             .await
             .unwrap();
-        let columns = without_moved(postgres_columns(&mut db).await);
+        let columns = postgres_columns(&mut db).await;
         sqlx::raw_sql("SET session_replication_role = replica")
             .execute(&mut db)
             .await

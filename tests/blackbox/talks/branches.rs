@@ -510,9 +510,9 @@ async fn a_deleted_account_leaves_no_title_and_no_line_on_an_open_page(setting: 
 /// Makes the store look like one that was written before branches and departures were recorded.
 const AS_STORED_EARLIER: &str = "
     UPDATE rooms SET state = json_remove(state, '$.branched_from', '$.titled_by');
+    UPDATE sessions SET branched_from = NULL;
     UPDATE room_members SET member = json_remove(member, '$.had_seat', '$.known_as');
-    UPDATE room_lines SET audience = ' 1 2 3 4 ', line = json_set(line, '$.audience', json('[1, 2, 3, 4]'))
-        WHERE room IN (SELECT seq FROM rooms WHERE character IS NULL)";
+    UPDATE room_lines SET audience = ' 1 2 3 4 ', line = json_set(line, '$.audience', json('[1, 2, 3, 4]'))";
 
 #[tokio::test]
 async fn rooms_and_branches_that_were_stored_earlier_follow_the_same_rules() {

@@ -180,9 +180,15 @@ async fn a_script_adds_words_every_time_that_a_line_is_continued() {
 }
 
 #[tokio::test]
+async fn each_command_has_the_same_outcome_when_mind_writes_for_rooms() {
+    let settings = format!("rooms_by_mind = true\n{MANY_LINES}");
+    do_all_deeds(&ModelChat::start(Setting::Embedded, &settings, |world| world).await).await;
+}
+
+#[tokio::test]
 #[ignore = "needs servers: make test-all"]
 async fn a_room_gets_each_answer_once_even_if_mind_is_killed() {
-    let chat = ModelChat::plain(Setting::Split).await;
+    let chat = ModelChat::start(Setting::Split, "rooms_by_mind = true", |world| world).await;
     let ann = Guest::up(&chat.api, "Ann").await;
     let mut seat = Seat::take(&chat, &ann, Shape::Room).await;
     let mut expected = Vec::new();

@@ -8,7 +8,6 @@ use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Answer, Api, Setting, Socket, until};
 use reqwest::Method;
 use serde_json::{Value, json};
-use std::time::Duration;
 
 const SECRET: &str = "My axolotl is called Zanzibar.";
 
@@ -109,10 +108,8 @@ async fn a_pending_line_is_answered_and_an_added_character_hears_neither_line_no
     let api = &house.api;
     let ann = Guest::up(&house.api, "Ann").await;
     let (mut old, chat) = with_rachel(api, &ann).await;
+    say_unanswered(&house, &mut old, SECRET).await;
     house.provider.reply_counting("Zanzibar, and {} more!");
-    house.provider.set_latency(Duration::from_secs(2));
-    old.say(SECRET).await.unwrap();
-    old.until("echo").await;
     let room = bring(api, &ann, &chat, "ross").await.expect(200);
     assert_eq!(room["title"], "Rachel, Ross");
     assert_eq!(old.end().await, Some(4410));
@@ -126,7 +123,6 @@ async fn a_pending_line_is_answered_and_an_added_character_hears_neither_line_no
         json!(["Rachel", "Ann"])
     );
 
-    house.provider.set_latency(Duration::ZERO);
     house.provider.reply_counting("That is answer {}.");
     let mut socket = ann.sit(api, &room, "").await;
     for who in ["Ross", "Rachel"] {
@@ -137,47 +133,6 @@ async fn a_pending_line_is_answered_and_an_added_character_hears_neither_line_no
         assert_eq!(prompt.contains("Zanzibar"), who == "Rachel", "{prompt}");
         assert_eq!(prompt.contains("(not heard by Ross)"), who == "Rachel");
     }
-}
-
-async fn a_socket_of_rooms_outlasts_an_invitation(setting: Setting) {
-    let house = ModelChat::plain(setting).await;
-    let api = &house.api;
-    let ann = Guest::up(api, "Ann").await;
-    let id = house.talk(&ann.0).await.id;
-    let mut socket = ann.sit(api, &json!({ "id": id }), "").await;
-
-    house.provider.set_latency(Duration::from_secs(1));
-    socket.say(SECRET).await.unwrap();
-    socket.until("typing").await;
-    let room = invite(api, &ann, &format!("/me/sessions/{id}")).await;
-    let answer = socket.until("ai_response").await;
-    assert_eq!(house.prompts().len(), 1);
-    house.provider.set_latency(Duration::ZERO);
-
-    let bob = Guest::up(api, "Bob").await;
-    let room = room.expect(200);
-    bob.accept(api, &room).await.expect(200);
-    let mut bobs = bob.sit(api, &room, "&after=0").await;
-    send(
-        &mut socket,
-        json!({ "type": "delete", "line": answer["id"] }),
-    )
-    .await;
-    assert_eq!(socket.until("changed").await["deleted"], true);
-
-    socket.say("Hello, Bob.").await.unwrap();
-    assert_eq!(bobs.until("echo").await["content"], "Hello, Bob.");
-}
-
-#[tokio::test]
-async fn a_socket_of_rooms_outlasts_an_invitation_in_one_process() {
-    a_socket_of_rooms_outlasts_an_invitation(Setting::Embedded).await;
-}
-
-#[tokio::test]
-#[ignore = "needs servers: make test-all"]
-async fn a_socket_of_rooms_outlasts_an_invitation_with_separate_roles() {
-    a_socket_of_rooms_outlasts_an_invitation(Setting::Split).await;
 }
 
 #[tokio::test]

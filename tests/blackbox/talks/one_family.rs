@@ -213,28 +213,6 @@ async fn each_family_of_routes_finds_its_talks_with_separate_roles() {
 }
 
 #[tokio::test]
-async fn a_world_that_forbids_tables_still_has_chats() {
-    let no_tables = |world| world + "[mechanics.rooms]\nallowed = false\n";
-    let chat = ModelChat::start(Setting::Embedded, "", no_tables).await;
-    let ann = Client::of(&chat, "ann").await;
-    let path = format!("/me/rooms/{}", ann.new_chat().await);
-
-    let said = ann.post(&format!("{path}/messages"), json!({"content": "Hello."}));
-    let answer = text(&said.await.expect(200)["answers"][0]["id"]);
-    let answer = format!("{path}/messages/{answer}");
-    ann.get(&format!("{answer}/prompt")).await.expect(200);
-    ann.post(&format!("{answer}/regenerate"), json!({}))
-        .await
-        .expect(200);
-    ann.post(&format!("{answer}/branch"), json!({}))
-        .await
-        .expect(201);
-
-    let refusal = ann.post(&format!("{path}/invite"), json!({})).await;
-    assert_eq!(refusal.json["code"], "no_rooms_here", "{}", refusal.text);
-}
-
-#[tokio::test]
 async fn chats_are_listed_with_the_rooms_only_on_request_and_at_any_page_size() {
     let chat = with_rooms(Setting::Embedded, "").await;
     let ann = Client::of(&chat, "ann").await;
@@ -257,21 +235,6 @@ async fn chats_are_listed_with_the_rooms_only_on_request_and_at_any_page_size() 
         let pages: Vec<Vec<String>> = serde_json::from_value(pages).unwrap();
         assert_eq!(pages.concat(), all);
         assert!(pages.iter().all(|page| page.len() <= limit));
-    }
-
-    let world = &chat.scratch.world.name;
-    let tony = ann.get("/me/sessions").await.expect(200)["items"][0]["character_id"].take();
-    for (query, expected) in [
-        (format!("chats=true&character={}", text(&tony)), &all[..]),
-        (format!("character={}", text(&tony)), &all[..2]),
-        (
-            format!("chats=true&character=ines&world={world}"),
-            &all[..2],
-        ),
-        (format!("chats=true&character=nobody&world={world}"), &[]),
-    ] {
-        let listed = ann.pages(&format!("/me/rooms?{query}"), "id").await;
-        assert_eq!(listed, json!([expected]), "{query}");
     }
 }
 

@@ -23,11 +23,13 @@
 
   const { route } = $derived(router);
   const character = $derived(route.view === 'chat' ? route.character : null);
-  /** The id of the talk in the address. */
+  /** The id of the session or room in the address. */
   const current = $derived(route.view === 'chat' ? route.session : route.view === 'room' ? route.id : null);
   const isOpen = $derived(character !== null || current !== null);
   const target = $derived(isOpen ? null : targetOf(router.query));
   const isKnown = $derived(me.ready && me.account !== null && worlds.all !== null);
+  /** The world of the open talk, if it is closed. */
+  const closed = $derived(closedWorlds().homeOf(character) ?? closedWorlds().named(talkList().all.find(({ id, isClosed }) => id === current && isClosed)?.world));
 
   watchClosedWorlds();
 
@@ -73,7 +75,10 @@
           </div>
         {/if}
         <YourTalks {current} />
-        {#if isOpen}<OpenTalk {account} {character} id={current} onkeep={() => (keeps = true)} />{/if}
+        {#if isOpen}
+          <!-- The talk connects anew when its world is opened. -->
+          {#key closed === null}<OpenTalk {account} {character} id={current} {closed} onkeep={() => (keeps = true)} />{/key}
+        {/if}
       </div>
     {/key}
   {/if}

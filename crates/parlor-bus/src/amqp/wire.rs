@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// The prefix we write before attribute names (CloudEvents AMQP binding).
 const PREFIX: &str = "cloudEvents:";
-const ATTRIBUTES: [&str; 10] = [
+const ATTRIBUTES: [&str; 9] = [
     "specversion",
     "id",
     "source",
@@ -21,7 +21,6 @@ const ATTRIBUTES: [&str; 10] = [
     "recipient",
     TRACEPARENT,
     "order",
-    "turn",
 ];
 /// Delivery mode of a message that a broker keeps on disk.
 pub(super) const PERSISTENT: u8 = 2;

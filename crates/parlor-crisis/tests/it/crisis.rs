@@ -5,7 +5,7 @@ use parlor_crisis::shown_help::ShownHelp;
 use parlor_crisis::{Crisis, CrisisHelp, Danger, Pain};
 use parlor_model::talks::care::SaidBy;
 use parlor_model::talks::talk::{PERSON_SEAT, TalkLine};
-use parlor_model::{Dice, LineEdit, MessageId, SpeakerRole};
+use parlor_model::{Dice, LineEdit, MessageId, SessionLine, SpeakerRole};
 use uuid::Uuid;
 
 const SPOKEN: &str = include_str!("crisis/spoken.txt");
@@ -113,8 +113,17 @@ fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
 #[test]
 fn help_goes_with_each_alarming_line_of_the_reader_until_it_is_called_a_false_alarm() {
     let line = |role, text: &str| {
-        let (id, at) = (MessageId(Uuid::nil()), chrono::DateTime::UNIX_EPOCH);
-        TalkLine::in_chat(id, 1, role, text, at, Uuid::nil())
+        let line = SessionLine {
+            id: MessageId(Uuid::nil()),
+            order: 1,
+            role,
+            text: text.to_owned(),
+            fallback: false,
+            at: chrono::DateTime::UNIX_EPOCH,
+            changes: Default::default(),
+            care: None,
+        };
+        TalkLine::of_chat(line, Uuid::nil())
     };
     let is_shown = |line: &TalkLine| {
         ShownHelp::with_line(Some(CrisisHelp::bundled()), PERSON_SEAT, line).is_some()

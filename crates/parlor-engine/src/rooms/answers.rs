@@ -71,10 +71,9 @@ pub(super) fn leads_on_from(turn: &RoomTurn, cause: &TalkLine) -> bool {
 /// True if a character said `line` in the room because of `cause`.
 fn follows_from(line: &TalkLine, cause: &TalkLine) -> bool {
     let kinds = [RoomTurnKind::Answer, RoomTurnKind::GoOn];
-    line.id == cause.id.answer_id()
-        || kinds
-            .into_iter()
-            .any(|kind| turn_id(cause, kind, line.seat) == line.id)
+    kinds
+        .into_iter()
+        .any(|kind| turn_id(cause, kind, line.seat) == line.id)
 }
 
 /// The id of what `speaker` says after `cause`.

@@ -4,16 +4,16 @@
 use super::{RoomRules, keep_gentle, queue_turn, turn_after, withhold_gossip};
 use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::text::printable;
-use parlor_model::{ChatTask, LineCare, LineEdit, MessageId};
+use parlor_model::{ChatTask, LineEdit, MessageId};
 use uuid::Uuid;
 
 /// How many recently changed lines a room's state lists.
 const CHANGED_MAX: usize = 32;
 /// How often a scripted dialect is asked again if it repeats an earlier version of the line.
-const REPEATS_MAX: u32 = 6;
+pub const REPEATS_MAX: u32 = 6;
 
-/// True if a line has this text already, so that a scripted dialect should be asked again.
-fn repeats_a_version(line: &TalkLine, text: &str) -> bool {
+/// True if a line has this text already, so that a scripted dialect should be asked again, in a chat or in a room.
+pub fn repeats_a_version(line: &TalkLine, text: &str) -> bool {
     line.text == text || line.changes.versions.iter().any(|version| version == text)
 }
 
@@ -30,6 +30,8 @@ pub struct Rewording<'a> {
     pub text: &'a str,
     /// True if no model was asked.
     pub is_scripted: bool,
+    /// True if a dialect other than the character's own spoke.
+    pub is_fallback: bool,
 }
 
 impl RoomRules {
@@ -43,21 +45,12 @@ impl RoomRules {
             .audience
             .retain(|seat| *seat == line.seat || !room.is_unseated_person(*seat));
 
-        // A title that came from the old words goes with them, and also if a model has noticed a danger in them.
-        let ends_title = edit.takes_back() || *edit == LineEdit::NoticeDanger;
-        if ends_title && room.drop_title_from(&line.text) {
-            room.take_title_from(&edited);
-        }
-
         update_care(room, line, edit);
 
         restart_concerned_turns(room, line, edit);
 
         let state = &mut room.state;
         state.stopped = None;
-        if edit.takes_back() {
-            state.written.clear();
-        }
 
         // The room counts its changes, and remembers which lines the latest of them were to.
         state.changes += 1;
@@ -85,13 +78,9 @@ impl RoomRules {
         room.state.turns.iter().any(|turn| is_answer_to(turn, line))
     }
 
-    /// Plans answers to a person's line that has none. If they are pending, `host` takes them over.
+    /// Plans answers to a person's line that has none.
     pub fn answer_again(&self, room: &mut Talk, line: &TalkLine, host: Uuid) {
         if Self::is_being_answered(room, line) {
-            let turns = room.state.turns.iter_mut();
-            for turn in turns.filter(|turn| is_answer_to(turn, line)) {
-                turn.host = host;
-            }
             return;
         }
         let mut line = line.clone();
@@ -142,7 +131,7 @@ impl RoomRules {
     }
 
     /// Queues a turn in which a character writes another version of their line, which answers `cause`, or continues
-    /// it. A line that is continued, or that answers nothing, is its own cause.
+    /// it. A continuation and a welcome have the line itself as their cause.
     pub fn rewrite(
         room: &mut Talk,
         line: &TalkLine,
@@ -155,19 +144,12 @@ impl RoomRules {
         room.state
             .turns
             .retain(|turn| turn.rewrites != Some(line.id));
-        let to = if cause.id == line.id {
-            line.to.first().copied().unwrap_or(request.asker)
-        } else {
-            cause.seat
+        let to = match task {
+            ChatTask::Continue | ChatTask::Welcome => {
+                line.to.first().copied().unwrap_or(request.asker)
+            }
+            _ => cause.seat,
         };
-        // The line's own mark has the model's verdict on its cause.
-        let marks =
-            [&cause.care, &line.care].map(|care| care.as_ref().map(LineCare::for_following_line));
-        let care = marks
-            .into_iter()
-            .fold(None, LineCare::combine)
-            .filter(|_| !cause.is_found_harmless(std::slice::from_ref(line)));
-
         let turn = RoomTurn {
             to,
             id: MessageId::derive(line.id.0, &format!("anew {}", room.revision)),
@@ -181,21 +163,25 @@ impl RoomRules {
             is_owed: true,
             task,
             instruction,
-            care,
             ..turn_after(cause, RoomTurnKind::Answer, line.seat, request.host)
         };
         queue_turn(room, turn);
     }
 
     /// Adds the version or the continuation that a turn produced, and returns the changed line. Returns `None` if the
-    /// turn is no longer pending, or if it is retried with new dice because a scripted dialect repeated itself.
+    /// turn is no longer pending, if it is retried with new dice because a scripted dialect repeated itself, or if its
+    /// words are not used.
     pub fn settle_rewrite(
         room: &mut Talk,
         turn_id: MessageId,
         line: &TalkLine,
         rewording: Rewording<'_>,
     ) -> Option<TalkLine> {
-        let text = rewording.text;
+        let Rewording {
+            text,
+            is_fallback: fallback,
+            ..
+        } = rewording;
         let index = room
             .state
             .turns
@@ -213,11 +199,15 @@ impl RoomRules {
             ChatTask::Continue => LineEdit::Extend(text.to_owned()),
             _ => LineEdit::Add(text.to_owned()),
         };
+        // A line is better left as it is than rewritten by a fallback.
+        if fallback && !line.fallback {
+            return None;
+        }
         let edited = Self::edit(room, line, &edit)?;
         // The owner has not read the new words, so sharing ends before them.
         let shared_through = &mut room.state.answers_shared_through;
         *shared_through = (*shared_through).min(Some(line.order - 1));
-        Some(edited)
+        Some(TalkLine { fallback, ..edited })
     }
 }
 

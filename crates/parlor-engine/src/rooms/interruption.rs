@@ -1,4 +1,4 @@
-//! What becomes of an answer when somebody acts while a model writes it. A script's
+//! What becomes of an answer when somebody acts while a model writes it: the same in a chat and in a room. A script's
 //! answer takes no time, so it answers every line.
 
 use super::RoomRules;
@@ -68,20 +68,10 @@ impl RoomRules {
         let is_stopped = |turn: &RoomTurn| {
             turn.audience.contains(&seat) && (turn.care.is_none() || turn.asker == seat)
         };
-        if let Some(current_turn) = room.next_turn().filter(|turn| is_stopped(turn)) {
+        if let Some(current_turn) = Self::next_turn(room).filter(|turn| is_stopped(turn)) {
             room.state.stopped = Some(current_turn.clone());
         }
         room.state.turns.retain(|turn| !is_stopped(turn));
-    }
-
-    /// Drops the earlier turns that a model's answer in `turn` covers. One may be left if its request was lost.
-    pub fn drop_covered(room: &mut Talk, turn: &RoomTurn) {
-        let turns = &mut room.state.turns;
-        let index = turns.iter().position(|pending| pending.id == turn.id);
-
-        turns
-            .extract_if(..index.unwrap_or(0), |earlier| covers(turn, earlier))
-            .for_each(drop);
     }
 
     /// Runs `settle` if words that were written for `turn` still count, which is when the turn is pending or has just

@@ -18,7 +18,7 @@ mod seating;
 mod stake;
 
 pub use answers::LineAnswers;
-pub use changes::{Rewording, TurnRequest};
+pub use changes::{REPEATS_MAX, Rewording, TurnRequest, repeats_a_version};
 pub use hearing::Hearers;
 pub use interruption::{Interruption, Meanwhile};
 pub use owed::FirstLine;
@@ -32,9 +32,10 @@ use crate::treatment::Treatment;
 use addressing::{Addressing, acted_on};
 use answers::turn_id;
 use chrono::{DateTime, TimeDelta, Utc};
+use owed::attends;
 use parlor_model::talks::care::CareVerdict;
 use parlor_model::talks::talk::{
-    CHARACTER_SEAT, Privacy, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember,
+    Privacy, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember,
 };
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, Dice, LineCare, LineChanges, MessageId, SpeakerRole};
@@ -48,15 +49,12 @@ pub const GOSSIP_LINES_MAX: u32 = 3;
 const LINES_MAX_DEFAULT: u32 = 4;
 /// Maximum number of pending turns per room. Lines beyond that get no answer.
 const TURNS_MAX: usize = 32;
-/// The same for a chat, whose lines may wait for `mind` in a broker's queue.
-const CHAT_TURNS_MAX: usize = 256;
 /// For this many lines after one that mentions a crisis, characters only answer.
 pub const GENTLE_ROOM_LINES: u32 = 20;
 
 pub struct RoomRules {
     world: Arc<World>,
     seed: u64,
-    pub(crate) allows_tables: bool,
     settings: Rooms,
     gossip: Option<Gossip>,
 }
@@ -85,17 +83,15 @@ pub struct TurnText {
 }
 
 impl RoomRules {
-    /// Reads a world's rules for talks.
-    pub(crate) fn of(world: &Arc<World>, seed: u64) -> Result<Self, EngineError> {
-        let settings = Rooms::of(world)?;
-
-        Ok(Self {
+    /// Reads a world's rules for rooms. Returns `None` if the world has no rooms.
+    pub(crate) fn of(world: &Arc<World>, seed: u64) -> Result<Option<Self>, EngineError> {
+        let gossip = settings::of(world)?;
+        Ok(Rooms::of(world)?.map(|settings| Self {
             world: world.clone(),
             seed,
-            allows_tables: settings.is_some(),
-            settings: settings.unwrap_or_default(),
-            gossip: settings::of(world)?,
-        })
+            settings,
+            gossip,
+        }))
     }
 
     /// A member's character. `None` if the member is a person, has left the world, or is now private to someone
@@ -108,10 +104,6 @@ impl RoomRules {
 
     /// Whom a person's line is for, if they have chosen nobody. If the list is empty, whoever is keenest answers.
     pub fn addressees(&self, room: &Talk, person: SeatNumber, text: &str) -> Vec<SeatNumber> {
-        if room.is_chat() {
-            return vec![CHARACTER_SEAT];
-        }
-
         // The names in a mystery's note say whom it is about, and not whom it is put to.
         let own_words = self.world.own_words(text);
         let addressing = if own_words.is_empty() && !text.is_empty() {
@@ -170,7 +162,6 @@ impl RoomRules {
         line.care = self.care_of(&line);
 
         record_line(room, &line);
-        room.take_title_from(&line);
         let is_painful = self.note_pain(room, &line);
 
         // Characters stop talking when a person speaks, unless it is a whisper that they don't hear.
@@ -185,8 +176,8 @@ impl RoomRules {
 
     /// If a person's line is painful, restricts the characters to answers for a while. Returns true if it is painful.
     fn note_pain(&self, room: &mut Talk, line: &TalkLine) -> bool {
-        let care = &line.care;
-        let gentle_lines = match care {
+        let care = self.care_of(line);
+        let gentle_lines = match &care {
             None if self.world.pain(line).is_none() => return false,
             Some(care) if care.is_crisis() && care.parts > 0 => GENTLE_ROOM_LINES,
             _ => 1,
@@ -241,13 +232,23 @@ impl RoomRules {
             .find(|seat| room.member(*seat).is_some_and(|member| !member.is_person()))
     }
 
+    /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until no other turn
+    /// can be taken.
+    pub fn next_turn(room: &Talk) -> Option<&RoomTurn> {
+        let turns = &room.state.turns;
+        turns
+            .iter()
+            .find(|turn| turn.kind != RoomTurnKind::Gossip && is_awaited(room, turn))
+            .or_else(|| turns.iter().find(|turn| turn.kind == RoomTurnKind::Gossip))
+    }
+
     /// Who would hear a turn's line now. A new version of a line goes to everyone who heard the original.
     pub fn audience(room: &Talk, turn: &RoomTurn) -> Vec<SeatNumber> {
         let reaches_absent = turn.kind == RoomTurnKind::Gossip || turn.rewrites.is_some();
         turn.audience
             .iter()
             .copied()
-            .filter(|seat| reaches_absent || room.attends(turn, *seat))
+            .filter(|seat| reaches_absent || attends(room, turn, *seat))
             .collect()
     }
 
@@ -312,7 +313,7 @@ impl RoomRules {
         let pending_turn = &turns[index];
         let is_gossip = pending_turn.kind == RoomTurnKind::Gossip;
         let account = room.member(pending_turn.asker)?.account;
-        if !is_gossip && !room.awaits(pending_turn) {
+        if !is_gossip && !is_awaited(room, pending_turn) {
             return None;
         }
 
@@ -348,12 +349,6 @@ impl RoomRules {
     /// something.
     fn plan_after_spoken_line(&self, room: &mut Talk, line: &TalkLine, turn: &RoomTurn) {
         room.state.spoke.insert(turn.speaker, line.order);
-        // Nobody else could respond in a chat.
-        if room.is_chat() {
-            room.state.partners.insert(turn.asker, turn.speaker);
-            return;
-        }
-
         let asks_person = partners::update_partners(room, line);
         if asks_person {
             return;
@@ -374,16 +369,6 @@ impl RoomRules {
     /// Queues the answers to a person's line. With `is_troubled`, a line without addressees is answered however little
     /// stake the characters have in it.
     fn plan_answers(&self, room: &mut Talk, line: &TalkLine, is_troubled: bool, host: Uuid) {
-        if room.is_chat() {
-            // The wire format of a chat derives an answer's id from its line's.
-            let turn = RoomTurn {
-                id: line.id.answer_id(),
-                is_owed: true,
-                ..turn_after(line, RoomTurnKind::Answer, CHARACTER_SEAT, host)
-            };
-            return queue_turn(room, turn);
-        }
-
         let care = self.care_of(line);
         let is_painful = care.is_some() || self.world.pain(line).is_some();
 
@@ -466,7 +451,7 @@ impl RoomRules {
             .state
             .turns
             .iter()
-            .any(|turn| turn.kind != RoomTurnKind::Gossip && room.awaits(turn));
+            .any(|turn| turn.kind != RoomTurnKind::Gossip && is_awaited(room, turn));
         let has_newcomer = room
             .present()
             .any(|member| !line.audience.contains(&member.seat));
@@ -517,11 +502,6 @@ impl RoomRules {
 fn record_line(room: &mut Talk, line: &TalkLine) {
     room.count_line(line.order);
     room.updated_at = room.updated_at.max(line.at);
-    // Bonds decide who speaks up at a table.
-    if room.is_chat() {
-        return;
-    }
-
     for seat in line.to.iter().filter(|seat| line.audience.contains(seat)) {
         let listener = room.member(*seat).filter(|member| !member.is_person());
         if let Some(treatment) = listener.and_then(|member| Treatment::of(&line.text, &member.name))
@@ -558,19 +538,21 @@ fn turn_after(line: &TalkLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
 
 /// Queues a turn. If the queue is full, the oldest turn that nobody present is waiting for is evicted.
 fn queue_turn(room: &mut Talk, turn: RoomTurn) {
-    let turns_max = if room.is_chat() {
-        CHAT_TURNS_MAX
-    } else {
-        TURNS_MAX
-    };
-    if room.state.turns.len() >= turns_max {
+    if room.state.turns.len() >= TURNS_MAX {
         let mut turns = room.state.turns.iter();
-        let Some(idle_index) = turns.position(|turn| !room.awaits(turn)) else {
+        let Some(idle_index) = turns.position(|turn| !is_awaited(room, turn)) else {
             return;
         };
         room.state.turns.remove(idle_index);
     }
     room.state.turns.push(turn);
+}
+
+/// True if a person in the turn's audience attends to it.
+fn is_awaited(room: &Talk, turn: &RoomTurn) -> bool {
+    turn.audience.iter().any(|seat| {
+        room.member(*seat).is_some_and(TalkMember::is_person) && attends(room, turn, *seat)
+    })
 }
 
 /// Cancels the pending gossip about a person. What they said just before a painful line may have been its beginning.

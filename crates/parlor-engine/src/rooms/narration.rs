@@ -14,7 +14,6 @@ impl RoomRules {
             .filter(|member| member.standing == MemberStanding::Seated)
             .filter(|member| {
                 member.is_person()
-                    || room.is_chat()
                     || self
                         .character(room, member)
                         .is_some_and(|character| character.is_in(witnesses))

@@ -2,12 +2,12 @@
 //! a check-in, a welcome, and all that follows from a line that came over HTTP.
 
 use super::answers::leads_on_from;
-use super::{RoomRules, queue_turn};
+use super::{RoomRules, queue_turn, turn_after};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::talk::{
-    MemberStanding, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine,
+    CHARACTER_SEAT, MemberStanding, PERSON_SEAT, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine,
 };
-use parlor_model::{ChatTask, MessageId, Slug};
+use parlor_model::{ChatTask, MessageId, Slug, SpeakerRole};
 use uuid::Uuid;
 
 /// A line that a character is to write first.
@@ -114,4 +114,60 @@ impl RoomRules {
         let audience = room.seated().map(|member| member.seat).collect();
         queue_turn(room, first.into_turn(audience, now));
     }
+
+    /// Makes a room of [`Talk::of_chat`] go on where the chat was. `latest` are the chat's last lines, oldest first.
+    /// The person has stopped the answers to those up to the order `stopped_after`.
+    pub fn carry_on_chat(
+        &self,
+        room: &mut Talk,
+        latest: &[TalkLine],
+        stopped_after: u32,
+        host: Uuid,
+    ) {
+        room.state.confided_through = room.state.lines;
+        for line in latest.iter().filter(|line| !line.changes.deleted) {
+            if line.role == SpeakerRole::Ai {
+                room.state.spoke.insert(CHARACTER_SEAT, line.order);
+                room.state.partners.insert(PERSON_SEAT, CHARACTER_SEAT);
+            } else {
+                self.note_pain(room, line);
+            }
+        }
+        if let Some(line) = unanswered(latest).filter(|line| line.order > stopped_after) {
+            let turn = RoomTurn {
+                id: line.id.answer_id(),
+                is_owed: true,
+                ..turn_after(line, RoomTurnKind::Answer, CHARACTER_SEAT, host)
+            };
+            room.state.confided_answer = Some(turn.id);
+            queue_turn(room, turn);
+        }
+    }
+}
+
+/// True if the member in this seat is there for a turn's line. Somebody who has left the room is owed nothing.
+pub(super) fn attends(room: &Talk, turn: &RoomTurn, seat: SeatNumber) -> bool {
+    let is_owed = (turn.is_owed || turn.kind == RoomTurnKind::Answer) && turn.asker == seat;
+    room.member(seat).is_some_and(|member| {
+        member.is_present() || (is_owed && member.standing == MemberStanding::Seated)
+    })
+}
+
+/// The person's latest line, if nothing follows it but answers to earlier ones.
+fn unanswered(lines: &[TalkLine]) -> Option<&TalkLine> {
+    let latest_index = lines
+        .iter()
+        .rposition(|line| line.role == SpeakerRole::User)?;
+    let (earlier, from_latest) = lines.split_at(latest_index);
+    let (latest, later) = from_latest.split_first()?;
+    if latest.changes.deleted {
+        return None;
+    }
+
+    let answers_earlier_line =
+        |answer: &TalkLine| earlier.iter().any(|line| line.id.answer_id() == answer.id);
+    let is_unanswered = later
+        .iter()
+        .all(|line| line.is_narration() || answers_earlier_line(line));
+    is_unanswered.then_some(latest)
 }

@@ -5,7 +5,7 @@ use parlor_model::talks::earlier_personas::EarlierPersonas;
 use parlor_model::talks::talk::{
     MemberStanding, PERSON_SEAT, RoomCharacter, RoomTurnKind, SeatNumber, Talk, TalkMember,
 };
-use parlor_model::text::likeness::{NameLook, NamesInTalk, is_undisguised, look_alike};
+use parlor_model::text::likeness::{NameLook, NamesInTalk, is_undisguised};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{Name, Slug};
 use std::borrow::Cow;
@@ -40,16 +40,6 @@ impl RoomRules {
     /// are not addressed by name, as in a chat.
     pub fn for_prompts(room: &Talk) -> Cow<'_, Talk> {
         let mut prompt_room = Cow::Borrowed(room);
-        if let [character, person] = &room.members[..]
-            && room.is_chat()
-        {
-            // A chat numbers nobody, and a person with the character's own name would be mistaken for it.
-            if look_alike(&person.name, &character.name) {
-                prompt_room.to_mut().members[1].name = NAMELESS.into();
-            }
-            return prompt_room;
-        }
-
         if !namesakes(room).is_empty() {
             Self::tell_apart(prompt_room.to_mut());
         }
@@ -96,12 +86,6 @@ impl RoomRules {
         account: Uuid,
         name: Option<&str>,
     ) -> Result<SeatNumber, SeatRefusal> {
-        // Nobody in a chat could be mistaken for somebody else.
-        if room.is_chat() {
-            room.rename(PERSON_SEAT, name.unwrap_or(NAMELESS).into());
-            return Ok(PERSON_SEAT);
-        }
-
         let people_count = room.seated().filter(|member| member.is_person()).count();
         if room.seat_of(account).is_none() && people_count >= self.settings.people_max {
             return Err(SeatRefusal::People(self.settings.people_max));
@@ -301,10 +285,6 @@ fn first_names(room: &Talk) -> impl Iterator<Item = &str> {
 
 /// Returns the members whose names look like another's, each with a numbered name.
 fn namesakes(room: &Talk) -> Vec<(SeatNumber, Name)> {
-    if room.is_chat() {
-        return Vec::new();
-    }
-
     let mut members: Vec<_> = room.members.iter().collect();
     // Whoever comes first in this order keeps their name: characters before people, then undisguised names, then seats.
     members.sort_by_key(|member| (!is_undisguised(&member.name), member.seat));

@@ -45,7 +45,7 @@ fn step(table: &mut Table, what: u8) -> Option<TalkLine> {
             None
         }
         _ => {
-            let turn = table.room.next_turn()?.id;
+            let turn = RoomRules::next_turn(&table.room)?.id;
             let words = TurnText {
                 text: "Rachel, well?".to_owned(),
                 is_fallback: false,

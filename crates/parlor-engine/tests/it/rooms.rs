@@ -4,7 +4,7 @@ use crate::stage::{now, world_of};
 use parlor_engine::Engine;
 use parlor_engine::rooms::{GOSSIP_LINES_MAX, PersonLine, RoomRules, TurnText};
 use parlor_model::talks::talk::{MemberStanding, RoomCharacter, Talk, TalkLine, TalkState};
-use parlor_model::{ConversationId, MessageId, Slug};
+use parlor_model::{ConversationId, MessageId, Slug, TalkKind};
 use parlor_world::Character;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -52,7 +52,8 @@ impl Table {
         let engine = Engine::new(world.clone(), seed, Duration::ZERO).unwrap();
         let mut room = Talk {
             id: ConversationId(Uuid::nil()),
-            chat: None,
+            kind: TalkKind::Room,
+            chat_details: None,
             world: world.name.clone(),
             owner: Uuid::nil(),
             revision: 1,
@@ -138,7 +139,7 @@ impl Table {
     /// Takes all turns, each with these words.
     fn play(&mut self, text: &str) -> Vec<TalkLine> {
         let mut lines = Vec::new();
-        while let Some(turn) = self.room.next_turn().map(|turn| turn.id) {
+        while let Some(turn) = RoomRules::next_turn(&self.room).map(|turn| turn.id) {
             let rules = self.engine.rooms().unwrap();
             lines.push(
                 rules

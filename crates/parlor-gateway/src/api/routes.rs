@@ -324,7 +324,7 @@ pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
         .route_layer(Extension(RouteFamily::Sessions))
 }
 
-/// The same for the routes of rooms. A gateway and the role `chat-ws` both serve them.
+/// The same for the routes of rooms. A gateway serves them for rooms, and the role `chat-ws` for chats.
 pub(crate) fn room_talk<S: Clone + Send + Sync + 'static>() -> OpenApiRouter<S>
 where
     TalkHandlerState: FromRef<S>,
@@ -359,7 +359,8 @@ where
         .route_layer(Extension(RouteFamily::Rooms))
 }
 
-/// What the role `chat-ws` serves at its own address. A gateway doesn't forward imports to it.
+/// What the role `chat-ws` serves at its own address. A gateway doesn't forward imports to it, because a group chat
+/// becomes a room, and only gateways have rooms.
 pub(crate) fn chat_role() -> OpenApiRouter<ChatEndpoint> {
     chat_talk()
         .merge(room_talk())

@@ -4,10 +4,9 @@ use super::message::{DeliverReply, DeliverRequest, WirePush};
 use super::{CALL_BYTES_MAX, DELIVER, PUSHES_MAX};
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::ConversationId;
 use parlor_ports::cache::{CALL_TIME_MAX, SessionHolder};
 use parlor_ports::{PortError, PortResult};
-use parlor_services::talk::turn::{Courier, TalkNews};
+use parlor_services::chat::{Courier, SessionPush};
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 use tonic::client::Grpc;
@@ -83,7 +82,7 @@ impl GrpcCourier {
     async fn deliver_in_batches(
         &self,
         to: &SessionHolder,
-        pushes: Vec<(ConversationId, TalkNews)>,
+        pushes: Vec<SessionPush>,
     ) -> PortResult<()> {
         let mut client = self.client(&to.address)?;
         let mut pushes = pushes.into_iter().map(WirePush::from).peekable();
@@ -102,11 +101,7 @@ impl GrpcCourier {
 
 #[async_trait]
 impl Courier for GrpcCourier {
-    async fn deliver(
-        &self,
-        to: &SessionHolder,
-        pushes: Vec<(ConversationId, TalkNews)>,
-    ) -> PortResult<()> {
+    async fn deliver(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()> {
         if self.is_skipped(&to.address) {
             return Err(delivery_error("it did not answer a moment ago"));
         }

@@ -1,9 +1,8 @@
 //! The messages of `proto/delivery.proto`, and what they mean.
 
-use parlor_model::talks::talk::{CHARACTER_SEAT, PERSON_SEAT, SeatNumber, TalkLine};
-use parlor_model::{ConversationId, SpeakerRole};
-use parlor_services::talk::turn::{AddedLine, TalkNews, TurnNotice};
-use serde::Serialize;
+use chrono::DateTime;
+use parlor_model::{ConversationId, LineChanges, SessionLine, SpeakerRole};
+use parlor_services::chat::SessionPush;
 
 #[derive(Clone, PartialEq, prost::Message)]
 pub(super) struct DeliverRequest {
@@ -20,11 +19,8 @@ pub(super) struct DeliverReply {}
 pub(super) struct WirePush {
     #[prost(string, tag = "1")]
     session_id: String,
-    #[prost(oneof = "PushKind", tags = "2, 3, 4, 5, 7")]
+    #[prost(oneof = "PushKind", tags = "2, 3, 4, 5, 6")]
     kind: Option<PushKind>,
-    /// With a line: an [`AddedLine`] as JSON, without the line's text.
-    #[prost(string, tag = "8")]
-    talk: String,
 }
 
 #[derive(Clone, PartialEq, prost::Oneof)]
@@ -37,8 +33,8 @@ enum PushKind {
     Gone(WireGone),
     #[prost(string, tag = "5")]
     Notice(String),
-    #[prost(uint32, tag = "7")]
-    Revision(u32),
+    #[prost(string, tag = "6")]
+    Turn(String),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -57,7 +53,7 @@ struct WireLine {
     at: i64,
     #[prost(string, optional, tag = "7")]
     care: Option<String>,
-    /// The line's changes as JSON, if there are any.
+    /// [`LineChanges`] as JSON, if there are any.
     #[prost(string, optional, tag = "8")]
     changes: Option<String>,
 }
@@ -73,135 +69,112 @@ struct WirePiece {
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 struct WireGone {}
 
-impl From<TalkLine> for WireLine {
-    fn from(line: TalkLine) -> Self {
-        Self {
-            message_id: line.id.to_string(),
-            order: line.order,
-            ai: line.role == SpeakerRole::Ai,
-            content: line.text,
-            fallback: line.fallback,
-            at: line.at.timestamp_micros(),
-            changes: (!line.changes.is_empty()).then(|| json(&line.changes)),
-            care: line.care.as_ref().map(json),
-        }
-    }
-}
-
-/// The audience of every turn in a chat.
-const BOTH_SEATS: [SeatNumber; 2] = [CHARACTER_SEAT, PERSON_SEAT];
-
-impl From<(ConversationId, TalkNews)> for WirePush {
-    fn from((id, news): (ConversationId, TalkNews)) -> Self {
-        let mut talk = String::new();
-
-        let kind = match news {
-            TalkNews::Line(mut added) => {
-                let text = std::mem::take(&mut added.line.text);
-                talk = json(&added);
-                PushKind::Line(TalkLine { text, ..added.line }.into())
+impl From<SessionPush> for WirePush {
+    fn from(push: SessionPush) -> Self {
+        let (session, kind) = match push {
+            SessionPush::Line(session, line) => {
+                let line = WireLine {
+                    message_id: line.id.to_string(),
+                    order: line.order,
+                    ai: line.role == SpeakerRole::Ai,
+                    content: line.text,
+                    fallback: line.fallback,
+                    at: line.at.timestamp_micros(),
+                    changes: Some(&line.changes)
+                        .filter(|changes| !changes.is_empty())
+                        .and_then(|changes| serde_json::to_string(changes).ok()),
+                    care: line.care.and_then(|care| serde_json::to_string(&care).ok()),
+                };
+                (session, PushKind::Line(line))
             }
-            TalkNews::Notice(
-                _,
-                TurnNotice::Piece {
-                    answers,
-                    text,
-                    is_in_chat: true,
-                    ..
-                },
-            ) => PushKind::Piece(WirePiece {
-                answers: answers.to_string(),
-                content: text,
-            }),
-            TalkNews::Notice(seats, notice) => PushKind::Notice(json(&(seats, notice))),
-            TalkNews::Revised(revision) => PushKind::Revision(revision),
-            TalkNews::Gone => PushKind::Gone(WireGone {}),
+            SessionPush::Piece(session, answers, content) => {
+                let answers = answers.to_string();
+                (session, PushKind::Piece(WirePiece { answers, content }))
+            }
+            SessionPush::Notice(session, notice) => {
+                let json = serde_json::to_string(&notice).expect("it has only texts and numbers");
+                (session, PushKind::Notice(json))
+            }
+            SessionPush::Turn(address, news) => {
+                let json = serde_json::to_string(&news).expect("it has only texts and numbers");
+                (address, PushKind::Turn(json))
+            }
+            SessionPush::Gone(session) => (session, PushKind::Gone(WireGone {})),
         };
-
         Self {
-            session_id: id.to_string(),
+            session_id: session.to_string(),
             kind: Some(kind),
-            talk,
         }
     }
 }
 
 impl WirePush {
     /// Decodes the push; `None` if it is malformed.
-    pub(super) fn into_push(self) -> Option<(ConversationId, TalkNews)> {
-        let news = match self.kind? {
+    pub(super) fn into_push(self) -> Option<SessionPush> {
+        let session: ConversationId = self.session_id.parse().ok()?;
+        Some(match self.kind? {
             PushKind::Line(line) => {
-                let mut added: Box<AddedLine> = serde_json::from_str(&self.talk).ok()?;
-                added.line.text = line.content;
-                TalkNews::Line(added)
+                let line = SessionLine {
+                    id: line.message_id.parse().ok()?,
+                    order: line.order,
+                    role: if line.ai {
+                        SpeakerRole::Ai
+                    } else {
+                        SpeakerRole::User
+                    },
+                    text: line.content,
+                    fallback: line.fallback,
+                    at: DateTime::from_timestamp_micros(line.at)?,
+                    care: line.care.and_then(|json| serde_json::from_str(&json).ok()),
+                    changes: match line.changes {
+                        Some(json) => serde_json::from_str(&json).ok()?,
+                        None => LineChanges::default(),
+                    },
+                };
+                SessionPush::Line(session, line)
             }
             PushKind::Piece(piece) => {
-                let piece = TurnNotice::Piece {
-                    speaker: CHARACTER_SEAT,
-                    answers: piece.answers.parse().ok()?,
-                    text: piece.content,
-                    is_in_chat: true,
-                };
-                TalkNews::Notice(BOTH_SEATS.into(), piece)
+                SessionPush::Piece(session, piece.answers.parse().ok()?, piece.content)
             }
             PushKind::Notice(json) => {
-                let (seats, notice) = serde_json::from_str(&json).ok()?;
-                TalkNews::Notice(seats, notice)
+                SessionPush::Notice(session, serde_json::from_str(&json).ok()?)
             }
-            PushKind::Revision(revision) => TalkNews::Revised(revision),
-            PushKind::Gone(_) => TalkNews::Gone,
-        };
-
-        Some((self.session_id.parse().ok()?, news))
+            PushKind::Turn(json) => SessionPush::Turn(session, serde_json::from_str(&json).ok()?),
+            PushKind::Gone(_) => SessionPush::Gone(session),
+        })
     }
-}
-
-fn json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("it has only texts and numbers")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use chrono::DateTime;
     use parlor_model::MessageId;
-    use parlor_model::talks::talk::TalkState;
     use prost::Message;
     use uuid::Uuid;
 
     #[test]
     fn a_delivery_message_round_trips_through_its_wire_format() {
         let session = ConversationId(Uuid::from_u128(1));
-        let id = MessageId(Uuid::from_u128(2));
-        let at = DateTime::from_timestamp_micros(1_700_000_000_000_001).unwrap();
-        let added = AddedLine {
-            revision: 4,
-            updated_at: at,
-            state: TalkState {
-                lines: 3,
-                ..TalkState::default()
-            },
-            line: TalkLine {
-                fallback: true,
-                ..TalkLine::in_chat(id, 3, SpeakerRole::Ai, "\u{1F600}", at, Uuid::max())
-            },
+        let line = SessionLine {
+            id: MessageId(Uuid::from_u128(2)),
+            order: 3,
+            role: SpeakerRole::Ai,
+            text: "\u{1F600}".to_owned(),
+            fallback: true,
+            at: DateTime::from_timestamp_micros(1_700_000_000_000_001).unwrap(),
+            changes: LineChanges::default(),
+            care: None,
         };
-        let piece = |speaker, is_in_chat| TurnNotice::Piece {
-            speaker,
-            answers: id,
-            text: "a piece".to_owned(),
-            is_in_chat,
-        };
-
-        for news in [
-            TalkNews::Line(Box::new(added)),
-            TalkNews::Notice(BOTH_SEATS.into(), piece(CHARACTER_SEAT, true)),
-            TalkNews::Notice(vec![3, 4], piece(3, false)),
-            TalkNews::Notice(BOTH_SEATS.into(), TurnNotice::Typing(CHARACTER_SEAT)),
-            TalkNews::Revised(5),
-            TalkNews::Gone,
+        for push in [
+            SessionPush::Notice(
+                session,
+                parlor_services::chat::SessionNotice::Changed(line.clone()),
+            ),
+            SessionPush::Line(session, line),
+            SessionPush::Piece(session, MessageId(Uuid::from_u128(4)), "a piece".to_owned()),
+            SessionPush::Gone(session),
+            SessionPush::Turn(session, parlor_services::talk::turn::TurnNews::Begun),
         ] {
-            let push = (session, news);
             let bytes = WirePush::from(push.clone()).encode_to_vec();
             let read = WirePush::decode(bytes.as_slice()).unwrap();
             assert_eq!(read.into_push(), Some(push));

@@ -3,7 +3,7 @@
 use super::message::{DeliverReply, DeliverRequest, WirePush};
 use super::{CALL_BYTES_MAX, DELIVER, PUSHES_MAX, SERVICE};
 use parlor_ports::cache::SessionHolder;
-use parlor_services::talk::turn::Courier;
+use parlor_services::chat::Courier;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::task::{Context, Poll};

@@ -94,7 +94,7 @@ impl NotifiedTalk {
     /// Adds the person and the character of a chat.
     fn add_participants(&self, worlds: &Worlds, data: &mut Value) {
         let slug = self.0.first_character();
-        let address = match &self.0.chat {
+        let address = match &self.0.chat_details {
             Some(chat) => Some(chat.address.clone()),
             None => self
                 .character(worlds)

@@ -234,12 +234,22 @@ impl<'a> ServerFrame<'a> {
 mod tests {
     use super::*;
     use chrono::DateTime;
+    use parlor_model::{LineChanges, SessionLine};
     use serde_json::{Value, json};
 
     #[test]
     fn frames_have_the_fields_of_the_brief() {
-        let (id, at) = (MessageId(Uuid::from_u128(7)), DateTime::UNIX_EPOCH);
-        let line = TalkLine::in_chat(id, 2, SpeakerRole::Ai, "hi", at, Uuid::nil());
+        let line = SessionLine {
+            id: MessageId(Uuid::from_u128(7)),
+            order: 2,
+            role: SpeakerRole::Ai,
+            text: "hi".to_owned(),
+            fallback: false,
+            at: DateTime::UNIX_EPOCH,
+            changes: LineChanges::default(),
+            care: None,
+        };
+        let line = TalkLine::of_chat(line, Uuid::nil());
         let session = ConversationId(Uuid::from_u128(1));
         let frame: Value =
             serde_json::from_str(ServerFrame::line(session, &line).text().as_str()).unwrap();

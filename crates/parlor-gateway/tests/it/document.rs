@@ -7,10 +7,12 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
 use jsonschema::Validator;
-use parlor_model::talks::talk::{ChatMark, Talk, TalkLine, TalkSetup};
-use parlor_model::{AccountId, Message, MessageId, SpeakerRole};
+use parlor_model::talks::talk::TalkOptions;
+use parlor_model::{
+    AccountId, ConversationStatus, LineMarks, Message, MessageId, Session, SpeakerRole,
+};
 use parlor_ports::accounts::AccountStore;
-use parlor_ports::room_store::RoomStore;
+use parlor_ports::sessions::{NewLine, SessionAppends, Sessions};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -570,26 +572,33 @@ fn marla(house: &House) -> AccountId {
 
 /// Gives Marla a chat with one line, unless she has it.
 pub(crate) fn begin_chat(house: &House) {
-    let owner = marla(house).0;
-    let mark = ChatMark {
+    let chat = Session {
+        id: TALK,
+        world: slug("friends"),
+        character: slug("ross"),
         address: slug("ross"),
+        owner: marla(house).0,
         username: "marla".to_owned(),
+        title: None,
+        status: ConversationStatus::Active,
+        line_count: 0,
+        created_at: noon(),
+        updated_at: noon(),
         ended_at: None,
+        branched_from: Vec::new(),
+        options: TalkOptions::default(),
     };
-    let partner = (slug("friends"), slug("ross"));
-    let mut chat = Talk::new_chat(TALK, partner, owner, mark, TalkSetup::default(), noon());
-    chat.state.lines = 1;
-
-    let line = TalkLine::in_chat(
-        MessageId(TALK.0),
-        1,
-        SpeakerRole::User,
-        "Hi.",
-        noon(),
-        owner,
-    );
-    let members: Vec<_> = chat.members.iter().collect();
-    wait(house.commit_room(&chat, &members, &[line]));
+    wait(house.begin_session(&chat, noon()));
+    wait(house.append_lines(vec![NewLine {
+        session: TALK,
+        id: MessageId(TALK.0),
+        role: SpeakerRole::User,
+        text: "Hi.".to_owned(),
+        at: noon(),
+        title: None,
+        event: None,
+        marks: LineMarks::default(),
+    }]));
 }
 
 /// The access token of an existing account.

@@ -407,6 +407,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         allowed_hosts: vec!["parlor.example".to_owned()],
         allowed_origins: vec!["https://chat.example".to_owned()],
         talk_parts: talk_parts(&house),
+        chat: None,
         chat_endpoint: true,
         rooms: None,
         bundled_worlds: None,

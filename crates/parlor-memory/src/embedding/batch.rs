@@ -5,7 +5,7 @@ use crate::turn::chat_model;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{ConversationId, Name, Slug};
+use parlor_model::{ConversationId, Name, Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
 use parlor_ports::talks::fill_in_owner_name;
@@ -72,6 +72,7 @@ impl<'a> WorldEmbedding<'a> {
     /// batch.
     pub(super) async fn embed(
         &self,
+        kind: TalkKind,
         ranges: &[LineRange],
         mut report_stored: impl FnMut(u32),
     ) -> PortResult<()> {
@@ -79,10 +80,10 @@ impl<'a> WorldEmbedding<'a> {
         let mut batch: Vec<LineToEmbed> = Vec::new();
         let mut batch_texts = 0;
         for mut range in ranges.iter().copied() {
-            let names = self.names(range.talk).await?;
+            let names = self.names(kind, range.talk).await?;
             loop {
                 let orders = store
-                    .orders_to_embed(range, self.model(), BATCH_TEXTS as u32)
+                    .orders_to_embed(kind, range, self.model(), BATCH_TEXTS as u32)
                     .await?;
                 let Some(oldest) = orders.last() else {
                     break;
@@ -91,12 +92,12 @@ impl<'a> WorldEmbedding<'a> {
                 range.through = oldest - 1;
 
                 let wanted = single_line_ranges(range.talk, &orders);
-                for (talk, line) in store.past_lines(&wanted).await? {
+                for (talk, line) in store.past_lines(kind, &wanted).await? {
                     let line = self.to_embed(talk, &line, &names);
                     // A line without texts counts as one, so that a batch of such lines is bounded too.
                     let text_count = line.texts.len().max(1);
                     if batch_texts + text_count > BATCH_TEXTS {
-                        report_stored(self.store_batch(std::mem::take(&mut batch)).await?);
+                        report_stored(self.store_batch(kind, std::mem::take(&mut batch)).await?);
                         batch_texts = 0;
                     }
                     batch_texts += text_count;
@@ -106,15 +107,15 @@ impl<'a> WorldEmbedding<'a> {
         }
 
         if !batch.is_empty() {
-            report_stored(self.store_batch(batch).await?);
+            report_stored(self.store_batch(kind, batch).await?);
         }
         Ok(())
     }
 
     /// Returns the names of the participants in a talk.
-    async fn names(&self, talk: ConversationId) -> PortResult<Vec<Name>> {
+    async fn names(&self, kind: TalkKind, talk: ConversationId) -> PortResult<Vec<Name>> {
         let store = self.parts.store();
-        let Some(mut talk) = store.room(talk).await? else {
+        let Some(mut talk) = store.talk(talk, Some(kind)).await? else {
             return Ok(Vec::new());
         };
 
@@ -144,7 +145,7 @@ impl<'a> WorldEmbedding<'a> {
     }
 
     /// Embeds the lines and stores the result. Returns how many lines were stored.
-    async fn store_batch(&self, lines: Vec<LineToEmbed>) -> PortResult<u32> {
+    async fn store_batch(&self, kind: TalkKind, lines: Vec<LineToEmbed>) -> PortResult<u32> {
         let embeddings = self.request_embeddings(&lines).await?;
         let packed = lines.iter().zip(embeddings).map(|(line, bytes)| {
             (
@@ -158,7 +159,7 @@ impl<'a> WorldEmbedding<'a> {
         });
         self.parts
             .store()
-            .save_embeddings(self.model(), &packed.collect::<Vec<_>>())
+            .save_embeddings(kind, self.model(), &packed.collect::<Vec<_>>())
             .await
     }
 

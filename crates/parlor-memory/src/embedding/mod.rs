@@ -11,7 +11,7 @@ use crate::parts::MemoryParts;
 use chrono::{DateTime, Utc};
 use metrics::gauge;
 use parking_lot::Mutex;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::LineRange;
 use parlor_runtime::lease::{HeldLease, LeaseTerm};
@@ -67,15 +67,15 @@ impl EmbeddingRole {
             let mut ranges_by_world: BTreeMap<_, Vec<_>> = BTreeMap::new();
             for lines in self.parts.past.to_embed.take() {
                 ranges_by_world
-                    .entry(lines.world)
+                    .entry((lines.world, lines.kind))
                     .or_default()
                     .push(lines.range);
             }
 
             sleep(SETTLE_FOR).await;
-            for (world, ranges) in ranges_by_world {
+            for ((world, kind), ranges) in ranges_by_world {
                 if let Some(embedding) = WorldEmbedding::of(&self.parts, &world)
-                    && let Err(error) = embedding.embed(&ranges, |_| {}).await
+                    && let Err(error) = embedding.embed(kind, &ranges, |_| {}).await
                 {
                     tracing::debug!(%error, "new lines are left to the next pass");
                     self.finished_worlds.lock().remove(&world);
@@ -183,7 +183,7 @@ impl EmbeddingRole {
         };
 
         let mut talks = TalksToEmbed::new(&self.parts, embedding);
-        while let Some(page) = talks.next_page().await? {
+        while let Some((kind, page)) = talks.next_page().await? {
             let ranges: Vec<_> = page
                 .into_iter()
                 .filter(|(_, lines)| *lines > 0)
@@ -193,7 +193,7 @@ impl EmbeddingRole {
                     through: u32::MAX,
                 })
                 .collect();
-            embedding.embed(&ranges, &mut report_progress).await?;
+            embedding.embed(kind, &ranges, &mut report_progress).await?;
         }
 
         lines_left_gauge.set(0.0);
@@ -205,47 +205,57 @@ impl EmbeddingRole {
     async fn count_lines_to_embed(&self, embedding: &WorldEmbedding<'_>) -> PortResult<u64> {
         let mut total = 0;
         let mut talks = TalksToEmbed::new(&self.parts, embedding);
-        while let Some(page) = talks.next_page().await? {
+        while let Some((_, page)) = talks.next_page().await? {
             total += page.iter().map(|(_, lines)| u64::from(*lines)).sum::<u64>();
         }
         Ok(total)
     }
 }
 
-/// Iterates over the talks of a world, one page at a time.
+/// Iterates over the chats of a world and then over its rooms, one page at a time.
 struct TalksToEmbed<'a> {
     parts: &'a MemoryParts,
     embedding: &'a WorldEmbedding<'a>,
+    kinds_left: &'static [TalkKind],
     /// The next page begins after this talk.
     after: ConversationId,
 }
 
+/// Talks of one kind, each with how many of its lines lack embeddings.
+type TalkPageToEmbed = (TalkKind, Vec<(ConversationId, u32)>);
+
 impl<'a> TalksToEmbed<'a> {
+    const START: ConversationId = ConversationId(Uuid::nil());
+
     fn new(parts: &'a MemoryParts, embedding: &'a WorldEmbedding<'a>) -> Self {
         Self {
             parts,
             embedding,
-            after: ConversationId(Uuid::nil()),
+            kinds_left: &TalkKind::ALL,
+            after: Self::START,
         }
     }
 
-    /// The next talks, each with how many of its lines lack embeddings.
-    async fn next_page(&mut self) -> PortResult<Option<Vec<(ConversationId, u32)>>> {
+    /// `None` once all kinds are exhausted. Each kind ends with an empty page.
+    async fn next_page(&mut self) -> PortResult<Option<TalkPageToEmbed>> {
+        let Some((&kind, others)) = self.kinds_left.split_first() else {
+            return Ok(None);
+        };
         let page = self
             .parts
             .store()
             .talks_to_embed(
+                kind,
                 self.embedding.world(),
                 self.embedding.model(),
                 self.after,
                 TALKS_AT_ONCE,
             )
             .await?;
-        let Some((last, _)) = page.last() else {
-            return Ok(None);
-        };
-        self.after = *last;
-
-        Ok(Some(page))
+        self.after = page.last().map_or(Self::START, |(talk, _)| *talk);
+        if page.is_empty() {
+            self.kinds_left = others;
+        }
+        Ok(Some((kind, page)))
     }
 }

@@ -2,7 +2,7 @@
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
 use super::limits::RecallLimits;
-use parlor_model::ConversationId;
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange};
@@ -50,7 +50,7 @@ impl KnownLines {
             .map(|chat| self.update_for(chat))
             .chain(dropped)
             .collect();
-        if self.apply(store, limits, updates).await? == IndexUpdate::StartedOver {
+        if self.apply(store, limits, TalkKind::Chat, updates).await? == IndexUpdate::StartedOver {
             return Ok(IndexUpdate::StartedOver);
         }
 

@@ -4,8 +4,8 @@ use super::limits::RecallLimits;
 use super::reading::{PAGE_LINES, PAST_LINES_MAX, READ_BYTES_MAX, latest_lines, pages};
 use metrics::counter;
 use parlor_crisis::CrisisHelp;
-use parlor_model::ConversationId;
 use parlor_model::talks::talk::{Talk, TalkLine};
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange};
 use parlor_ports::store::PersonMemoryStore;
@@ -90,13 +90,14 @@ impl KnownLines {
         &mut self,
         store: &dyn PersonMemoryStore,
         limits: &RecallLimits,
+        kind: TalkKind,
         updates: Vec<TalkUpdateNeeded>,
     ) -> PortResult<IndexUpdate> {
         if updates.is_empty() {
             return Ok(IndexUpdate::Applied);
         }
         let ranges: Vec<_> = updates.iter().map(|update| update.range).collect();
-        let reading = latest_lines(store, limits, &ranges).await?;
+        let reading = latest_lines(store, limits, kind, &ranges).await?;
 
         if self.would_overflow(&updates, reading.bytes) {
             self.start_over();

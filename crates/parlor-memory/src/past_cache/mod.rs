@@ -17,12 +17,12 @@ pub(crate) use self::limits::RecallLimits;
 pub(crate) use self::unembedded::UnembeddedLines;
 
 use self::known_lines::{IndexUpdate, KnownLines};
-use self::reading::{PAST_LINES_MAX, READ_BYTES_MAX};
+use self::reading::READ_BYTES_MAX;
 use self::unembedded::EmbeddingQueue;
 use parking_lot::Mutex;
 use parlor_crisis::CrisisHelp;
 use parlor_model::process::cached::{Cached, CachedMap, DataCache};
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
@@ -44,6 +44,7 @@ enum PastKey {
 /// An index that was up to date a moment ago.
 #[derive(Clone)]
 pub struct PastSource {
+    key: PastKey,
     /// The index's entry in the cache, through which its size is accounted for.
     cache_entry: Arc<Cached<CachedIndex>>,
     index: Arc<CachedIndex>,
@@ -63,6 +64,13 @@ impl PastSource {
     fn record_size(&self, known: &KnownLines) {
         self.cache_entry
             .set(&self.index, EMPTY_BYTES + known.bytes());
+    }
+
+    fn kind(&self) -> TalkKind {
+        match self.key {
+            PastKey::Chats(_) => TalkKind::Chat,
+            PastKey::Room(_) => TalkKind::Room,
+        }
     }
 }
 
@@ -132,8 +140,8 @@ impl PastCache {
         .await
     }
 
-    /// Returns the indexes of rooms, which are given with their revisions, the latest first. Together they hold about as
-    /// much as one index may, so the oldest are left out, except for `current`.
+    /// Returns the indexes of rooms, which are given with their revisions, the latest first. Together they take about as much
+    /// memory as one index may, so the oldest are left out, except for `current`.
     pub(crate) async fn rooms(
         &self,
         store: &Arc<dyn PersonMemoryStore>,
@@ -142,13 +150,11 @@ impl PastCache {
         current: Option<ConversationId>,
     ) -> PortResult<Vec<PastSource>> {
         let mut sources = Vec::new();
-        let (mut lines, mut bytes) = (0, 0);
+        let mut bytes = 0;
         for (id, revision) in rooms {
-            if (lines < PAST_LINES_MAX && bytes < READ_BYTES_MAX) || Some(id) == current {
+            if bytes < READ_BYTES_MAX / 2 || Some(id) == current {
                 let source = self.room(store, phrases, id, revision).await?;
-                let index = source.snapshot().await.index;
-                lines += index.slots_used();
-                bytes += EMPTY_BYTES + index.bytes_without_embeddings();
+                bytes += source.snapshot().await.index.bytes_without_embeddings();
                 sources.push(source);
             }
         }
@@ -173,6 +179,7 @@ impl PastCache {
         for range in lacking {
             self.to_embed.add(UnembeddedLines {
                 world: world.clone(),
+                kind: source.kind(),
                 range,
             });
         }
@@ -187,7 +194,7 @@ impl PastCache {
 
     /// The cached index for `key`, or a new, empty one. It is not brought up to date.
     fn source(&self, key: PastKey) -> PastSource {
-        let cache_entry = self.indexes.slot(key);
+        let cache_entry = self.indexes.slot(key.clone());
         let index = cache_entry.get_or_insert_with(|| {
             let empty = CachedIndex {
                 known: Arc::default(),
@@ -196,7 +203,11 @@ impl PastCache {
             (empty, EMPTY_BYTES)
         });
         *index.used_at.lock() = Instant::now();
-        PastSource { cache_entry, index }
+        PastSource {
+            key,
+            cache_entry,
+            index,
+        }
     }
 
     /// Runs `change` on its own task, so that it finishes even if the answer is cancelled and the next answer does not

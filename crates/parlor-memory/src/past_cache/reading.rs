@@ -2,9 +2,9 @@
 
 use super::limits::RecallLimits;
 use metrics::counter;
-use parlor_model::ConversationId;
 use parlor_model::process::cached::Cached;
 use parlor_model::talks::talk::TalkLine;
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::LineRange;
 use parlor_ports::store::PersonMemoryStore;
@@ -42,13 +42,14 @@ pub(super) struct ReadingPermit {
 pub(super) async fn latest_lines(
     store: &dyn PersonMemoryStore,
     limits: &RecallLimits,
+    kind: TalkKind,
     ranges: &[LineRange],
 ) -> PortResult<ReadLines> {
     let mut unread_pages = pages(ranges, PAGE_LINES);
     unread_pages.truncate(PAST_LINES_MAX / PAGE_LINES as usize);
     let all_ranges = unread_pages.concat();
 
-    let (permit, is_long) = wait_for_permit(store, limits, &all_ranges).await?;
+    let (permit, is_long) = wait_for_permit(store, limits, kind, &all_ranges).await?;
 
     let mut read_pages = Vec::new();
     let mut bytes = 0;
@@ -59,13 +60,13 @@ pub(super) async fn latest_lines(
     {
         let count = count_lines(&page);
         // A page with too many bytes is put back as two halves.
-        if is_long && count > 1 && store.past_bytes(&page).await? > PAGE_BYTES_MAX {
+        if is_long && count > 1 && store.past_bytes(kind, &page).await? > PAGE_BYTES_MAX {
             unread_pages.extend(pages(&page, count.div_ceil(2)).into_iter().rev());
             continue;
         }
 
         page.reverse();
-        let lines = store.past_lines(&page).await?;
+        let lines = store.past_lines(kind, &page).await?;
         let texts = lines.iter().map(|(_, line)| line.text.as_str());
         counter!(metric::RECALL_BYTES).increment(texts.clone().map(str::len).sum::<usize>() as u64);
         bytes += texts.map(LineIndex::bytes_for_line).sum::<usize>();
@@ -87,12 +88,13 @@ pub(super) async fn latest_lines(
 async fn wait_for_permit(
     store: &dyn PersonMemoryStore,
     limits: &RecallLimits,
+    kind: TalkKind,
     ranges: &[LineRange],
 ) -> PortResult<(ReadingPermit, bool)> {
     let mut is_long = false;
     let mut permit = None;
     if count_lines(ranges) > FEW_LINES {
-        is_long = store.past_bytes(ranges).await? > PAGE_BYTES_MAX;
+        is_long = store.past_bytes(kind, ranges).await? > PAGE_BYTES_MAX;
         let readings = if is_long {
             &limits.long_readings
         } else {

@@ -2,8 +2,8 @@
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
 use super::limits::RecallLimits;
-use parlor_model::ConversationId;
 use parlor_model::talks::talk::Talk;
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::LineRange;
 use parlor_ports::store::PersonMemoryStore;
@@ -40,7 +40,9 @@ impl KnownLines {
             },
             branched_from: room.state.branched_from.clone(),
         };
-        let result = self.apply(store, limits, vec![update]).await?;
+        let result = self
+            .apply(store, limits, TalkKind::Room, vec![update])
+            .await?;
         if result == IndexUpdate::Applied {
             self.room = Some(Arc::new(room));
         }

@@ -1,7 +1,7 @@
 //! Lines that this process has seen without embeddings.
 
 use parking_lot::Mutex;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_ports::past_lines::LineRange;
 use std::collections::HashMap;
 
@@ -11,6 +11,7 @@ const TALKS_MAX: usize = 10_000;
 #[derive(Debug, Clone)]
 pub(crate) struct UnembeddedLines {
     pub(crate) world: Slug,
+    pub(crate) kind: TalkKind,
     pub(crate) range: LineRange,
 }
 
@@ -21,6 +22,7 @@ impl EmbeddingQueue {
     pub(crate) fn add(&self, lines: UnembeddedLines) {
         let mut talks = self.0.lock();
         if let Some(queued) = talks.get_mut(&lines.range.talk) {
+            queued.kind = lines.kind;
             queued.range.after = queued.range.after.min(lines.range.after);
             queued.range.through = queued.range.through.max(lines.range.through);
         } else if talks.len() < TALKS_MAX {

@@ -4,23 +4,19 @@
 //! deleted with their account.
 
 mod chat;
-mod chat_record;
 mod former;
 mod merge;
 mod narration;
 mod options;
 mod personas;
 mod sharing;
-mod turns;
 
 pub use crate::id::SeatNumber;
 pub use crate::talks::talk_options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
-pub use chat::{CHARACTER_SEAT, ChatMark, PERSON_SEAT};
-pub use chat_record::ChatRecord;
+pub use chat::{CHARACTER_SEAT, ChatDetails, PERSON_SEAT};
 pub use merge::SeatMerge;
 pub use narration::{NARRATOR, NARRATOR_SEAT};
 pub use sharing::TimeAlone;
-pub use turns::{ON_THE_BUS, TurnWords, WrittenTurn};
 
 use crate::ChatTask;
 use crate::conversations::conversation::SpeakerRole;
@@ -36,7 +32,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use uuid::Uuid;
 
-/// The two wire formats of a talk.
+/// How a talk is stored and carried.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum TalkKind {
     /// One person and one character.
@@ -45,6 +41,8 @@ pub enum TalkKind {
 }
 
 impl TalkKind {
+    pub const ALL: [Self; 2] = [Self::Chat, Self::Room];
+
     pub fn name(self) -> &'static str {
         match self {
             Self::Chat => "chat",
@@ -53,14 +51,15 @@ impl TalkKind {
     }
 }
 
-/// A room. With a [`ChatMark`] it is a chat, and without one a table.
+/// A chat or a room.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Talk {
     pub id: ConversationId,
+    pub kind: TalkKind,
     pub world: Slug,
     /// The account that made it.
     pub owner: Uuid,
-    /// Incremented by each change, beginning with 1.
+    /// Incremented by each change, beginning with 1. A chat has no revisions.
     pub revision: u32,
     pub created_at: DateTime<Utc>,
     /// When something was last said.
@@ -68,8 +67,8 @@ pub struct Talk {
     pub state: TalkState,
     /// All current and former members, by seat.
     pub members: Vec<TalkMember>,
-    /// Set while the talk is a chat.
-    pub chat: Option<Box<ChatMark>>,
+    /// `None` for a room.
+    pub chat_details: Option<Box<ChatDetails>>,
 }
 
 /// The part of a talk that a room stores as one document.
@@ -99,7 +98,6 @@ pub struct TalkState {
     #[serde(skip_serializing_if = "TimeAlone::is_default")]
     pub alone: TimeAlone,
     /// The lines up to this order were said while the room was still a chat.
-    #[serde(skip_serializing_if = "is_default")]
     pub confided_through: u32,
     /// True if it began as a chat, or branched off from a room that did. See [`Talk::began_as_chat`].
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -114,16 +112,12 @@ pub struct TalkState {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answers_shared_through: Option<u32>,
     /// Name of the place at which a person joined in.
-    #[serde(skip_serializing_if = "is_default")]
     pub place: Option<String>,
     /// What the characters were talking about when a person joined in.
-    #[serde(skip_serializing_if = "is_default")]
     pub topic: Option<String>,
     /// True if a person joined characters who were already talking, so what people say is passed on.
-    #[serde(skip_serializing_if = "is_default")]
     pub joined_in: bool,
     /// Digest of the latest invitation code; [`Talk::invitation`] says whether it grants a seat.
-    #[serde(skip_serializing_if = "is_default")]
     pub invitation: Option<String>,
     /// The order of the latest line.
     pub lines: u32,
@@ -133,38 +127,27 @@ pub struct TalkState {
     /// The last seat number assigned.
     pub seats: SeatNumber,
     /// The characters' pending turns, oldest first.
-    #[serde(skip_serializing_if = "is_default")]
     pub turns: Vec<RoomTurn>,
     /// The turn that was stopped last. The process that was writing it stores the text that it had already shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stopped: Option<RoomTurn>,
-    /// The words that `mind` has written for a table's turns, until the dispatcher commits them.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub written: Vec<WrittenTurn>,
     /// The order of each character's latest line.
-    #[serde(skip_serializing_if = "is_default")]
     pub spoke: BTreeMap<SeatNumber, u32>,
     /// For each person, the character who spoke with them last.
-    #[serde(skip_serializing_if = "is_default")]
     pub partners: BTreeMap<SeatNumber, SeatNumber>,
     /// How each character feels about the others, -1.0 to 1.0; strangers are left out.
-    #[serde(skip_serializing_if = "is_default")]
     pub bonds: BTreeMap<SeatNumber, BTreeMap<SeatNumber, f64>>,
     /// Up to the line with this order, characters only speak in answer, because somebody has said something painful.
-    #[serde(skip_serializing_if = "is_default")]
     pub gentle_until: u32,
     /// The number of edits made to lines.
-    #[serde(skip_serializing_if = "is_default")]
     pub changes: u32,
     /// The most recently edited lines, oldest first; other processes use them to find what to announce.
-    #[serde(skip_serializing_if = "is_default")]
     pub changed: Vec<MessageId>,
     /// The connections that are presumed dead but may still be open.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub lapses: Vec<RoomLapse>,
     /// How many times somebody has been added to the audience of earlier lines. An edit that began before such a change
     /// starts over.
-    #[serde(skip_serializing_if = "is_default")]
     pub admissions: u32,
 }
 
@@ -188,10 +171,6 @@ pub struct RoomLapse {
     pub lines: Vec<RangeInclusive<u32>>,
     /// The pending turns that follow from those lines.
     pub turns: Vec<MessageId>,
-}
-
-fn is_default<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
 }
 
 /// Removes invisible characters, because earlier releases stored titles without checking them.
@@ -266,7 +245,7 @@ pub struct RoomTurn {
     pub lines_left: u32,
     /// The earliest time at which it is said.
     pub due_at: DateTime<Utc>,
-    /// The process that generates its text, or [`ON_THE_BUS`].
+    /// The process that generates its text.
     pub host: Uuid,
     /// If set, the turn adds a version to this line instead of becoming a new line.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -333,13 +312,10 @@ pub struct TalkLine {
     pub to: Vec<SeatNumber>,
     /// Everybody who said or heard it.
     pub audience: Vec<SeatNumber>,
-    #[serde(default, skip_serializing_if = "is_default")]
     pub whisper: bool,
     /// True if a dialect other than the character's own spoke the line.
-    #[serde(default, skip_serializing_if = "is_default")]
     pub fallback: bool,
     /// For gossip: the line that it passes on.
-    #[serde(default, skip_serializing_if = "is_default")]
     pub passes_on: Option<MessageId>,
     /// The person who said it or caused it to be said. The line is deleted with their account.
     pub account: Option<Uuid>,
@@ -408,7 +384,7 @@ impl TalkLine {
             && answers.all(|next| next.role == SpeakerRole::Ai && next.care.is_none())
     }
 
-    /// The line after `edit`; `None` if it is already deleted or has no such version.
+    /// The line after an edit, applied as in [`crate::SessionLine::edited`].
     #[must_use]
     pub fn edited(&self, edit: &LineEdit) -> Option<Self> {
         let mut line = self.clone();
@@ -503,7 +479,7 @@ impl Talk {
 
     /// Everybody who is in the room now.
     pub fn present(&self) -> impl Iterator<Item = &TalkMember> {
-        self.members.iter().filter(|member| self.is_present(member))
+        self.members.iter().filter(|member| member.is_present())
     }
 
     /// What this seat has missed at this host.

@@ -76,11 +76,10 @@ pub struct TalkOptions {
     /// True if it began with the lines of a file. Its greeting is among those, so the card's is left out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_imported: bool,
-    /// Who the owner is in a talk that is about to begin. It then moves to their seat
-    /// ([`crate::talks::talk::TalkState::personas`]).
+    /// Who the owner is in a chat. A room has one for each person ([`crate::talks::talk::TalkState::personas`]).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub persona: Option<ChosenPersona>,
-    /// Who the owner was before, which moves to their seat in the same way.
+    /// Who the owner of a chat was before. A room keeps this with each member.
     #[serde(skip_serializing_if = "EarlierPersonas::is_empty")]
     pub earlier_personas: EarlierPersonas,
 }
@@ -186,6 +185,9 @@ impl TalkOptions {
         if let Some(choice) = &change.persona {
             self.persona = choice.persona().cloned();
         }
+        if let Some(earlier) = &change.earlier_personas {
+            self.earlier_personas.clone_from(earlier);
+        }
     }
 }
 
@@ -235,6 +237,9 @@ pub struct TalkChange {
     /// In a room, every person may change this for themselves.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub persona: Option<PersonaChoice>,
+    /// Set along with `persona` in a chat that has lines.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub earlier_personas: Option<EarlierPersonas>,
 }
 
 /// The character whose greeting opens a talk.

@@ -3,8 +3,8 @@
 use crate::notebook::NotebookMark;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::talk::{ChatRecord, Talk, TalkLine, TalkMember, TalkState};
-use parlor_model::{ConversationId, MessageId, Slug};
+use parlor_model::talks::talk::{TalkLine, TalkMember, TalkOptions, TalkState};
+use parlor_model::{ConversationId, MessageId, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::HashMap;
@@ -18,9 +18,8 @@ pub struct SaveContent {
     /// When it was saved, or when its latest line was said if a clock was ahead.
     pub through: DateTime<Utc>,
     pub playthrough: Playthrough,
-    /// The chats of a save from an earlier data format. [`Self::read`] moves them to `rooms`.
-    #[serde(skip_serializing)]
-    pub chats: Vec<ChatRecord>,
+    /// Oldest first.
+    pub chats: Vec<SavedChat>,
     /// Oldest first.
     pub rooms: Vec<SavedRoom>,
     pub memories: Vec<SavedMemory>,
@@ -28,6 +27,19 @@ pub struct SaveContent {
     pub marks: Vec<(Slug, NotebookMark)>,
     /// The revisions of the lines that had been changed in any of the player's rooms, including those with other people.
     pub revisions: Vec<(MessageId, u32)>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct SavedChat {
+    pub id: ConversationId,
+    pub character: Slug,
+    pub address: Slug,
+    pub title: Option<String>,
+    pub created_at: DateTime<Utc>,
+    pub updated_at: DateTime<Utc>,
+    pub branched_from: Vec<ConversationId>,
+    pub options: TalkOptions,
+    pub lines: Vec<SessionLine>,
 }
 
 /// A room whose only person is the player.
@@ -38,9 +50,6 @@ pub struct SavedRoom {
     pub updated_at: DateTime<Utc>,
     pub state: TalkState,
     pub members: Vec<TalkMember>,
-    /// For a chat: its [`parlor_model::talks::talk::ChatMark::address`].
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub chat_address: Option<Slug>,
     pub lines: Vec<TalkLine>,
 }
 
@@ -54,63 +63,41 @@ pub struct SavedMemory {
     pub through: DateTime<Utc>,
 }
 
-impl SavedRoom {
-    /// Leaves out the room's transient state: connections, turns that are still to be taken, and the invitation.
-    pub fn of(mut room: Talk, lines: Vec<TalkLine>) -> Self {
-        for member in &mut room.members {
-            member.hosts.clear();
-        }
-
-        Self {
-            id: room.id,
-            created_at: room.created_at,
-            updated_at: room.updated_at,
-            state: TalkState {
-                invitation: None,
-                turns: Vec::new(),
-                stopped: None,
-                written: Vec::new(),
-                lapses: Vec::new(),
-                ..room.state
-            },
-            members: room.members,
-            chat_address: room.chat.map(|chat| chat.address),
-            lines,
-        }
-    }
-}
-
 impl SaveContent {
-    /// Parses a stored save of this player in this world.
-    pub fn read(json: &str, world: &Slug, owner: Uuid) -> serde_json::Result<Self> {
-        let mut content: Self = serde_json::from_str(json)?;
-
-        let chats = content.chats.drain(..).map(|chat| {
-            let (room, lines) = chat.into_room(world.clone(), owner);
-            SavedRoom::of(room, lines)
-        });
-        content.rooms.splice(..0, chats);
-
-        Ok(content)
-    }
-
     /// When each of its lines was said.
     pub fn line_times(&self) -> impl Iterator<Item = DateTime<Utc>> {
-        self.rooms
-            .iter()
-            .flat_map(|room| &room.lines)
+        let in_chats = self.chats.iter().flat_map(|chat| &chat.lines);
+        let in_rooms = self.rooms.iter().flat_map(|room| &room.lines);
+        in_chats
             .map(|line| line.at)
+            .chain(in_rooms.map(|line| line.at))
     }
 
     /// Gives the talks new ids that are derived from `seed`, and makes them belong to `owner`, who may have saved them
-    /// as a guest. Returns the old ids.
+    /// as a guest. Returns the old ids, those of the chats first.
     pub fn renew_ids(&mut self, owner: Uuid, seed: Uuid) -> Vec<ConversationId> {
-        let old_ids: Vec<_> = self.rooms.iter().map(|room| room.id).collect();
+        let old_ids: Vec<_> = self
+            .chats
+            .iter()
+            .map(|chat| chat.id)
+            .chain(self.rooms.iter().map(|room| room.id))
+            .collect();
         let new_ids: HashMap<_, _> = old_ids
             .iter()
             .map(|old| (*old, ConversationId::derive(seed, &old.to_string())))
             .collect();
         let renew = |id: &mut ConversationId| *id = new_ids.get(id).copied().unwrap_or(*id);
+
+        for chat in &mut self.chats {
+            renew(&mut chat.id);
+            chat.branched_from.iter_mut().for_each(renew);
+            for line in &mut chat.lines {
+                line.changes
+                    .plot
+                    .actions_mut()
+                    .for_each(|action| renew(&mut action.talk));
+            }
+        }
 
         for room in &mut self.rooms {
             renew(&mut room.id);

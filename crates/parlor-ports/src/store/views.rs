@@ -11,7 +11,6 @@ use crate::accounts::AccountStore;
 use crate::archive::Archive;
 use crate::care::CareStore;
 use crate::catalogue::Catalogue;
-use crate::chat_leases::ChatLeases;
 use crate::check_ins::CheckIns;
 use crate::companions::CompanionRunStore;
 use crate::companions::Companions;
@@ -31,6 +30,10 @@ use crate::recall::Recall;
 use crate::recaps::RecapStore;
 use crate::retention::RetentionStore;
 use crate::room_store::RoomStore;
+use crate::session_edits::SessionEdits;
+use crate::sessions::SessionAppends;
+use crate::sessions::Sessions;
+use crate::talks::TalkReader;
 use crate::travel::TravelReports;
 use crate::usage::UsageStore;
 use crate::value_writes::ValueWrites;
@@ -46,15 +49,15 @@ macro_rules! store_views {
 }
 
 store_views! {
-    /// The lines and the state of talks.
-    TalkRecords: ChatLeases, RoomStore, ValueWrites;
+    /// The lines and the state of both kinds of talk.
+    TalkRecords: TalkReader, Sessions, SessionEdits, RoomStore, ValueWrites;
     /// Posted facts, and each player's playthrough.
     PlotStore: FactStore, Playthroughs;
     /// What characters need in order to remember people.
     PersonMemoryStore: TalkRecords, PlotStore, AccountStore, Memories, Notebooks, PastLines, PersonaStore, RecapStore,
         StoreAdmin;
     /// What people's talks need. They read the characters' own life too, which a person can join.
-    TalkStore: PersonMemoryStore, CareStore, CheckIns, Guests, UsageStore, Companions,
+    TalkStore: PersonMemoryStore, SessionAppends, CareStore, CheckIns, Guests, UsageStore, Companions,
         ConversationStore, ImportRecords, Recall, StepStore, TravelReports;
     /// What retention counts, archives and deletes.
     ExpiryStore: TalkRecords, Archive, RetentionStore, StoreAdmin;

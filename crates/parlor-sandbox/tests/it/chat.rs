@@ -4,34 +4,35 @@ use chrono::TimeDelta;
 use parlor_bus::EmbeddedBus;
 use parlor_cache::{MemoryCache, RedisCache};
 use parlor_model::people::account::{Account, AccountRole};
-use parlor_model::talks::talk::TalkLine;
 use parlor_model::{
-    AccountId, Clock, ConversationId, ConversationStatus, MessageId, SpeakerRole, SystemClock,
+    AccountId, Clock, ConversationId, ConversationStatus, MessageId, SessionLine, Slug,
+    SpeakerRole, SystemClock,
 };
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::bus::Bus;
-use parlor_ports::cache::Cache;
-use parlor_ports::room_store::TalkLineFilter;
+use parlor_ports::cache::{Cache, SessionHolder};
 use parlor_ports::store::{Store, StoreAdmin};
 use parlor_runtime::lease::LeaseTerm;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_server::process::steps::StepParts;
-use parlor_services::chat::SessionChoice;
+use parlor_services::chat::{Chat, JoinRequest, JoinResult, SessionChoice};
 use parlor_services::dialect::Dialect;
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::line::SentRoomLine;
+use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
-use parlor_talks::bus::{DispatcherRole, ResponderWorker, TurnRoleParts};
-use parlor_talks::rooms::{ChatOptions, RoomParts, RoomService};
+use parlor_talks::chat::{
+    ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, LocalCourier,
+    ResponderWorker,
+};
+use parlor_talks::talk::hub::ConnectionCounter;
 use parlor_talks::talk::parts::TalkParts;
-use parlor_talks::{SubscriptionEvent, TalkSubscription, Talks};
 use parlor_workers::worker::character::Concurrency;
 use parlor_world::World;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tempfile::TempDir;
 use tokio::task::JoinSet;
@@ -41,15 +42,10 @@ use uuid::Uuid;
 /// No wait takes longer, on a slow machine either.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
-pub(crate) fn fresh() -> Uuid {
-    static NEXT: AtomicU64 = AtomicU64::new(1);
-    Uuid::from_u64_pair(1, NEXT.fetch_add(1, Ordering::Relaxed))
-}
-
 /// A server in which people talk with characters. Dropping it is a crash.
 pub(crate) struct Server {
-    pub(crate) talks: Talks,
-    pub(crate) rooms: RoomService,
+    pub(crate) room: Arc<ChatService>,
+    pub(crate) parts: ChatParts,
     pub(crate) store: Arc<dyn Store>,
     tasks: JoinSet<()>,
 }
@@ -119,83 +115,58 @@ impl Place {
             relay_handle: relay,
             ..
         } = StepParts::new(runtimes, store.clone(), bus.clone(), clock, true);
-
-        let parts = TalkParts::new(runner.process.clone());
-        let talks = Talks::new(
-            store.clone(),
-            runner.worlds().clone(),
-            parts.clone(),
-            Arc::new(fresh),
-        );
-        let never = CancellationToken::new();
-        let (rooms, running) = RoomService::new(RoomParts {
-            talks: parts,
+        let hub = Arc::new(ChatHub::new(ConnectionCounter::default()));
+        let here = SessionHolder {
+            instance: Uuid::from_u128(1),
+            address: "here".to_owned(),
+        };
+        let courier = LocalCourier {
+            here: here.clone(),
+            hub: hub.clone(),
+            turns: Arc::default(),
+            others: None,
+        };
+        let parts = ChatParts {
+            talks: TalkParts::new(runner.process.clone()),
             runner,
             relay,
             cache,
-            address: String::new(),
-            courier: None,
-            options,
-            ids: fresh,
-            shutdown: never.clone(),
-        });
-        let role_parts = || TurnRoleParts {
-            world: self.world.name.clone(),
-            load: Concurrency::default(),
-            rooms: rooms.clone(),
+            hub,
+            turns: Arc::default(),
+            here,
+            courier: Arc::new(courier),
+        };
+        let (room, writing) = ChatService::new(parts.clone(), options);
+        let world = self.world.name.clone();
+        let load = Concurrency::default();
+        let never = CancellationToken::new();
+        let mut tasks = JoinSet::new();
+        tasks.spawn(service.run(never.clone()));
+        tasks.spawn(async move { writing.await.unwrap() });
+        tasks.spawn(room.clone().watch(never.clone()));
+        let mind = ResponderWorker {
+            world: world.clone(),
+            load,
+            parts: parts.clone(),
             bus: bus.clone(),
         };
-        let mind = ResponderWorker(role_parts()).run(never.clone());
-        let dispatcher = DispatcherRole(role_parts()).run(never.clone());
-
-        let mut tasks = JoinSet::new();
-        tasks.spawn(service.run(never));
-        tasks.spawn(running);
-        tasks.spawn(rooms.clone().take_over());
-        tasks.spawn(async move { mind.await.unwrap() });
-        tasks.spawn(async move { dispatcher.await.unwrap() });
+        let stop = never.clone();
+        tasks.spawn(async move { mind.run(stop).await.unwrap() });
+        let dispatcher = DispatcherRole::new(
+            DispatcherOptions {
+                world,
+                load,
+                session_lease: options.session_lease,
+            },
+            parts.clone(),
+            bus,
+        );
+        tasks.spawn(async move { dispatcher.run(never).await.unwrap() });
         Server {
-            talks: talks.serving(rooms.clone()),
-            rooms,
+            room,
+            parts,
             store,
             tasks,
-        }
-    }
-}
-
-impl Server {
-    /// Joins a chat with Tony.
-    pub(crate) async fn join(
-        &self,
-        visitor: Visitor,
-        choice: SessionChoice,
-        wants_pieces: bool,
-    ) -> Result<TalkSubscription, TalkError> {
-        let tony = self
-            .talks
-            .partner(&visitor, Some("companions"), "tony-stark")
-            .await?;
-        let (_, subscription) = self
-            .talks
-            .join_chat(visitor, &tony, choice, wants_pieces)
-            .await?;
-        Ok(subscription)
-    }
-
-    /// All of a talk's lines, whoever heard them.
-    pub(crate) async fn lines(&self, talk: ConversationId) -> Vec<TalkLine> {
-        let all = TalkLineFilter::first(talk, 1_000);
-        self.store.room_lines(all).await.unwrap()
-    }
-}
-
-pub(crate) async fn next_update(subscription: &mut TalkSubscription) -> TalkUpdate {
-    loop {
-        let event = tokio::time::timeout(PATIENCE, subscription.next()).await;
-        match event.expect("an update should have come") {
-            SubscriptionEvent::Update(update) => return update,
-            SubscriptionEvent::ConfirmDue => subscription.confirm().await,
-            SubscriptionEvent::FellBehind => panic!("the subscription has ended"),
         }
     }
 }
@@ -232,23 +203,39 @@ fn begin(id: ConversationId) -> SessionChoice {
     SessionChoice::New(id, Box::default())
 }
 
-async fn joined(server: &Server, choice: SessionChoice) -> TalkSubscription {
-    server.join(ann(), choice, false).await.unwrap()
+pub(crate) fn join(visitor: Visitor, choice: SessionChoice) -> JoinRequest {
+    JoinRequest {
+        visitor,
+        world: Slug::new("companions").unwrap(),
+        character: Slug::new("tony-stark").unwrap(),
+        choice,
+        wants_pieces: false,
+    }
 }
 
-async fn say(tab: &TalkSubscription, n: u128, text: &str) -> Result<(), TalkError> {
-    let duplicate = tab.seat.say(SentRoomLine::aloud(line(n), text)).await?;
-    assert_eq!(duplicate, None);
-    Ok(())
+async fn joined(server: &Server, choice: SessionChoice) -> JoinResult {
+    server.room.join(join(ann(), choice)).await.unwrap()
+}
+
+async fn say(
+    server: &Server,
+    tab: &JoinResult,
+    n: u128,
+    text: &str,
+) -> Result<SessionLine, TalkError> {
+    let sent = SentRoomLine::aloud(line(n), text);
+    let said = server.room.say(tab.connection.slot, &ann(), sent).await?;
+    Ok(said.unwrap().line.into())
 }
 
 /// The next line that somebody is told.
-async fn heard(tab: &mut TalkSubscription) -> TalkLine {
+async fn heard(joined: &mut JoinResult) -> SessionLine {
     loop {
-        match next_update(tab).await {
+        let told = tokio::time::timeout(PATIENCE, joined.connection.updates.recv()).await;
+        match told.expect("a line should have come").expect("a seat") {
             TalkUpdate::Lines(lines) => {
                 assert_eq!(lines.len(), 1);
-                return lines[0].line.clone();
+                return lines[0].line.clone().into();
             }
             TalkUpdate::Gone => panic!("the session is there"),
             _ => {}
@@ -256,7 +243,7 @@ async fn heard(tab: &mut TalkSubscription) -> TalkLine {
     }
 }
 
-fn orders(lines: &[TalkLine]) -> Vec<u32> {
+fn orders(lines: &[SessionLine]) -> Vec<u32> {
     lines.iter().map(|line| line.order).collect()
 }
 
@@ -272,38 +259,30 @@ async fn a_person_is_answered_in_every_tab() {
     };
     let mut other_tab = joined(&server, resume).await;
 
-    say(&tab, 1, "Hello, Tony!").await.unwrap();
+    let said = say(&server, &tab, 1, "Hello, Tony!").await;
+    assert_eq!(said.unwrap().order, 1);
     for tab in [&mut tab, &mut other_tab] {
         let echo = heard(tab).await;
         assert_eq!(
-            (echo.role, echo.order, echo.text.as_str()),
-            (SpeakerRole::User, 1, "Hello, Tony!")
+            (echo.role, echo.text.as_str()),
+            (SpeakerRole::User, "Hello, Tony!")
         );
         let answer = heard(tab).await;
         assert_eq!((answer.role, answer.order), (SpeakerRole::Ai, 2));
         assert_eq!(answer.id, line(1).answer_id());
         assert!(!answer.text.is_empty());
     }
-    let stored = server.lines(session()).await;
+    let stored = server.store.session_lines(session(), 0, 10).await.unwrap();
     assert_eq!(orders(&stored), [1, 2]);
-    // A line is cached after its listeners have been told.
-    let cached = async {
-        loop {
-            match cache.lines(session(), 2, 5).await.unwrap() {
-                Some(lines) => return lines,
-                None => tokio::time::sleep(Duration::from_millis(5)).await,
-            }
-        }
-    };
-    assert_eq!(tokio::time::timeout(PATIENCE, cached).await, Ok(stored));
+    assert_eq!(cache.lines(session(), 2, 5).await.unwrap(), Some(stored));
 
-    tab.seat.leave().await;
-    let held = server.store.room(session()).await.unwrap().unwrap();
-    assert_eq!(held.chat.unwrap().status(), ConversationStatus::Active);
-    assert_eq!(held.state.title, "Hello, Tony!");
-    other_tab.seat.leave().await;
-    let left = server.store.room(session()).await.unwrap().unwrap();
-    assert_eq!(left.chat.unwrap().status(), ConversationStatus::Closed);
+    server.room.leave(tab.connection.slot).await;
+    let held = server.store.session(session()).await.unwrap().unwrap();
+    assert_eq!(held.status, ConversationStatus::Active);
+    assert_eq!(held.title.as_deref(), Some("Hello, Tony!"));
+    server.room.leave(other_tab.connection.slot).await;
+    let left = server.store.session(session()).await.unwrap().unwrap();
+    assert_eq!(left.status, ConversationStatus::Closed);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -313,7 +292,7 @@ async fn what_was_said_before_a_crash_is_answered_after_it() {
     let mut server = place.start(cache, ChatOptions::default()).await;
     let tab = joined(&server, begin(session())).await;
     for n in 1..=20 {
-        say(&tab, n, &format!("line {n}")).await.unwrap();
+        say(&server, &tab, n, &format!("line {n}")).await.unwrap();
     }
     server.tasks.shutdown().await;
     // The tasks that the roles have spawned outlive them, but a crashed process writes nothing more.
@@ -327,15 +306,13 @@ async fn what_was_said_before_a_crash_is_answered_after_it() {
         after: Some(line(1)),
     };
     let mut tab = joined(&server, resume).await;
-    let mut seen = Vec::new();
-    while let missed @ [_, ..] = &tab.missed().await.unwrap()[..] {
-        seen.extend(missed.iter().map(|one| one.line.clone()));
-    }
+    let missed = tab.connection.missed.latest.iter();
+    let mut seen = Vec::from_iter(missed.map(|one| SessionLine::from(one.line.clone())));
     while seen.len() < 39 {
         seen.push(heard(&mut tab).await);
     }
     assert_eq!(orders(&seen), (2..=40).collect::<Vec<_>>());
-    let stored = server.lines(session()).await;
+    let stored = server.store.session_lines(session(), 0, 100).await.unwrap();
     let answers = stored.iter().filter(|line| line.role == SpeakerRole::Ai);
     let mut answered: Vec<_> = answers.map(|answer| answer.id).collect();
     answered.sort();
@@ -366,30 +343,34 @@ async fn a_session_refuses_other_people_too_many_lines_and_use_after_deletion() 
         session: session(),
         after: None,
     };
-    let refused = server.join(ben, choice, false).await.err();
+    let refused = server.room.join(join(ben, choice)).await.err();
     assert_eq!(refused, Some(TalkError::UnknownSession(session())));
-    let refused = server
-        .talks
-        .partner(&ann(), Some("companions"), "nobody")
-        .await
-        .err();
+    let stranger = JoinRequest {
+        character: Slug::new("nobody").unwrap(),
+        ..join(ann(), begin(session()))
+    };
+    let refused = server.room.join(stranger).await.err();
     assert_eq!(
         refused,
         Some(TalkError::UnknownCharacter("nobody".to_owned()))
     );
 
     for n in 1..=2 {
-        say(&tab, n, "hi").await.unwrap();
+        say(&server, &tab, n, "hi").await.unwrap();
     }
-    let too_fast = say(&tab, 3, "hi").await;
+    let too_fast = say(&server, &tab, 3, "hi").await;
     assert!(matches!(too_fast, Err(TalkError::TooFast(_))));
 
-    let deleted = server.talks.delete(ann().account, session().into()).await;
-    assert_eq!(deleted, Ok(()));
-    while next_update(&mut tab).await != TalkUpdate::Gone {}
-    let gone = say(&tab, 4, "hi").await;
+    assert_eq!(server.room.delete(ann().account, session()).await, Ok(()));
+    loop {
+        let told = tokio::time::timeout(PATIENCE, tab.connection.updates.recv()).await;
+        if told.expect("the seat should have ended") == Some(TalkUpdate::Gone) {
+            break;
+        }
+    }
+    let gone = say(&server, &tab, 4, "hi").await;
     assert_eq!(gone, Err(TalkError::UnknownSession(session())));
-    assert_eq!(server.store.room(session()).await, Ok(None));
+    assert_eq!(server.store.session(session()).await, Ok(None));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -402,17 +383,17 @@ async fn concurrent_joins_respect_the_limit_and_refused_ones_leave_no_session() 
     let server = place.start(Arc::new(MemoryCache::default()), options).await;
     let ids = [1, 2, 3, 4, 5].map(|n| ConversationId(Uuid::from_u128(n)));
 
-    let joins = ids.map(|id| server.join(ann(), begin(id), false));
+    let joins = ids.map(|id| server.room.join(join(ann(), begin(id))));
     let results = futures::future::join_all(joins).await;
 
     assert_eq!(results.iter().flatten().count(), 2);
     for (id, result) in ids.into_iter().zip(&results) {
         assert!(matches!(result, Ok(_) | Err(TalkError::Full(_))));
-        let stored = server.store.room(id).await.unwrap();
+        let stored = server.store.session(id).await.unwrap();
         assert_eq!(stored.is_some(), result.is_ok());
     }
     let first = results.iter().flatten().next().unwrap();
-    first.seat.leave().await;
+    server.room.leave(first.connection.slot).await;
     joined(&server, begin(session())).await;
 }
 
@@ -429,7 +410,7 @@ async fn concurrent_lines_without_a_cache_share_the_whole_quota() {
     let place = Place::new();
     let server = place.start(cache, options).await;
 
-    let lines = (0..8).map(|_| server.talks.count_as_line(ann().account));
+    let lines = (0..8).map(|_| server.room.count_line(ann().account));
     let counted = futures::future::join_all(lines).await;
     let is_too_fast = |counted: &&Result<_, _>| matches!(counted, Err(TalkError::TooFast(_)));
     assert_eq!(counted.iter().filter(|line| line.is_ok()).count(), 5);
@@ -449,7 +430,7 @@ async fn concurrent_chats_keep_their_sessions_apart() {
         session_lease: LeaseTerm::SESSION.renewed_every(Duration::from_millis(600)),
         ..ChatOptions::default()
     };
-    let server = place.start(cache, options).await;
+    let server = Arc::new(place.start(cache, options).await);
     let ids = (1..=SESSIONS).map(|n| ConversationId(Uuid::from_u128(n)));
     let ids: Vec<_> = ids.collect();
     let mut tabs = Vec::new();
@@ -460,9 +441,10 @@ async fn concurrent_chats_keep_their_sessions_apart() {
 
     let mut talking = JoinSet::new();
     for (mut tab, n) in tabs.into_iter().zip(1..) {
+        let server = server.clone();
         talking.spawn(async move {
             for line in 1..=LINES {
-                say(&tab, n * 1_000 + line, "hi").await.unwrap();
+                say(&server, &tab, n * 1_000 + line, "hi").await.unwrap();
             }
             let mut told = Vec::new();
             // Each line and its answer.
@@ -477,9 +459,9 @@ async fn concurrent_chats_keep_their_sessions_apart() {
 
     let file = rusqlite::Connection::open(place.dir.path().join("parlor.db")).unwrap();
     let number = |sql: &str| file.query_row(sql, [], |row| row.get::<_, i64>(0)).unwrap();
-    let latest_end = number("SELECT max(lease_until) FROM rooms");
+    let latest_end = number("SELECT max(lease_until) FROM sessions");
     let all_renewed = async {
-        while number("SELECT min(lease_until) FROM rooms") <= latest_end {
+        while number("SELECT min(lease_until) FROM sessions") <= latest_end {
             tokio::time::sleep(Duration::from_millis(25)).await;
         }
     };
@@ -487,6 +469,6 @@ async fn concurrent_chats_keep_their_sessions_apart() {
 
     // A lease lasts 45 s.
     let first_leases_end = began + TimeDelta::seconds(45);
-    let ended = server.store.close_ended_chats(first_leases_end, 1_000);
+    let ended = server.store.close_ended_sessions(first_leases_end, 1_000);
     assert_eq!(ended.await, Ok(0));
 }

@@ -155,7 +155,12 @@ impl Layer {
                 .ok()
                 .and_then(|json| Value::serialize(json).ok()),
             _ if key.starts_with("prices.") => value.parse::<f64>().ok().map(Value::from),
-            "web" | "guests" | "require_sign_in" | "spare_disk" | "llm_check_every_line" => value
+            "web"
+            | "guests"
+            | "require_sign_in"
+            | "spare_disk"
+            | "rooms_by_mind"
+            | "llm_check_every_line" => value
                 .to_ascii_lowercase()
                 .parse::<bool>()
                 .ok()

@@ -135,7 +135,9 @@ pub struct Settings {
     pub characters_addr: Option<String>,
     /// `host:port` of the chat-ws to which a gateway forwards people. If unset, they connect to it directly.
     pub chat_addr: Option<String>,
-    /// The address at which a gateway or a chat-ws receives updates from other processes.
+    /// Whether `mind` writes the characters' lines in rooms too, in the worlds that have one. If not, gateways do.
+    pub rooms_by_mind: bool,
+    /// The address at which a chat-ws, or a gateway with `rooms_by_mind`, receives updates from other processes.
     pub deliveries: SocketAddr,
     /// The host at which other processes reach `deliveries`. Defaults to that address itself.
     pub deliveries_at: Option<String>,
@@ -365,6 +367,7 @@ impl Settings {
             chat_addr: None,
             deliveries: SocketAddr::from(([127, 0, 0, 1], 0)),
             deliveries_at: None,
+            rooms_by_mind: false,
             public_url: None,
             allowed_hosts: Vec::new(),
             allowed_origins: Vec::new(),

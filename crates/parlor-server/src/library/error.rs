@@ -132,7 +132,7 @@ impl ParlorError {
             }
             TalkError::NoRooms(_) => Self::Invalid(text),
             TalkError::NotOwner | TalkError::NotTheirLine => Self::NotAllowed(text),
-            TalkError::RoomFull(_) => Self::LimitReached(text),
+            TalkError::RoomFull(_) | TalkError::TooManyRooms { .. } => Self::LimitReached(text),
 
             TalkError::UnknownCharacter(_)
             | TalkError::CharacterElsewhere(_)

@@ -8,7 +8,7 @@ use crate::process::world_roles::WorldRole;
 use crate::process::{faults, leftovers};
 use parlor_characters::Characters;
 use parlor_talks::Talks;
-use parlor_talks::rooms::RoomService;
+use parlor_talks::chat::ChatParts;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -16,7 +16,7 @@ use tokio::net::TcpListener;
 
 /// The roles of a process that has them all, before they are started.
 pub struct AllRoles {
-    chat: RoomService,
+    chat: ChatParts,
     keeper: Arc<RoleKeeper>,
 }
 
@@ -57,7 +57,7 @@ impl Server {
         start_recording(self).await?;
         self.start_upkeep();
 
-        let chat = self.start_rooms(address.to_string(), None);
+        let chat = self.chat_parts(address.to_string(), None);
         let sends_webhooks = true;
         let keeper = RoleKeeper::new(self, WorldRole::all(&chat, bots, starts), sends_webhooks);
         Ok(AllRoles { chat, keeper })

@@ -15,7 +15,7 @@ use parlor_gateway::{
 use parlor_runtime::ids::random_id;
 use parlor_services::bundled_worlds::BundledWorlds;
 use parlor_services::world_editor::WorldEditor;
-use parlor_talks::rooms::RoomService;
+use parlor_talks::chat::ChatParts;
 use parlor_talks::talk::quota::request_quota;
 use parlor_talks::{CompletionService, Talks};
 use std::net::SocketAddr;
@@ -28,12 +28,12 @@ impl Server {
     pub(crate) fn start_gateway(
         &self,
         listener: TcpListener,
-        rooms: RoomService,
+        chat: ChatParts,
     ) -> anyhow::Result<()> {
         let mut options = self.gateway_options()?;
         options.chat_endpoint = options.upstreams.chat.is_none() && !self.has_chat();
         options.world_editor = self.world_editor(None);
-        self.serve_gateway(listener, options, rooms);
+        self.serve_gateway(listener, options, chat);
         Ok(())
     }
 
@@ -41,7 +41,7 @@ impl Server {
     pub(crate) fn start_whole_gateway(
         &self,
         listener: TcpListener,
-        rooms: RoomService,
+        chat: ChatParts,
         opener: Option<WorldOpener>,
     ) -> anyhow::Result<(Talks, Characters)> {
         let options = GatewayOptions {
@@ -52,7 +52,7 @@ impl Server {
             world_editor: opener.and_then(|opener| self.world_editor(Some(opener))),
             ..self.gateway_options()?
         };
-        Ok(self.serve_gateway(listener, options, rooms))
+        Ok(self.serve_gateway(listener, options, chat))
     }
 
     /// Starts chat and rooms, and serves the gateway on `listener` and on any port that a started world's trigger
@@ -61,13 +61,12 @@ impl Server {
         &self,
         listener: TcpListener,
         mut options: GatewayOptions,
-        rooms: RoomService,
+        chat: ChatParts,
     ) -> (Talks, Characters) {
-        // The service is needed even if there is a `chat-ws`: people delete their talks here, and the processes
+        // The chat service is needed even if there is a `chat-ws`: people delete their chats here, and the processes
         // that hold them are notified.
-        self.start_taking_over(&rooms);
-        self.start_check_ins(rooms.clone());
-        options.rooms = Some(rooms);
+        options.chat = Some(self.start_chat(chat.clone()));
+        options.rooms = Some(self.start_rooms(chat));
         if let Some(proxy) = options.upstreams.chat.clone() {
             self.lifecycle.helper(proxy.ended());
         }
@@ -187,6 +186,7 @@ impl Server {
                 public_url: settings.public_url.clone(),
                 listening_on: None,
             },
+            chat: None,
             chat_endpoint: false,
             rooms: None,
             upstreams: self.upstreams()?,

@@ -6,13 +6,14 @@ use crate::process::server::{ProcessAnnouncement, Server};
 use crate::process::wiring;
 use crate::process::workers::Starts;
 use crate::process::world_roles::WorldRole;
+use anyhow::Context;
 use anyhow::bail;
 use clap::ValueEnum;
 use parlor_gateway::{
     ChatEndpoint, ChatLimits, GrpcCourier, RoleListener, role_router, serve_deliveries,
 };
 use parlor_talks::Talks;
-use parlor_talks::rooms::RoomService;
+use parlor_talks::chat::ChatParts;
 use parlor_workers::worker::cast::CastFilter;
 use std::sync::Arc;
 use tokio::net::TcpListener;
@@ -86,7 +87,8 @@ pub async fn start(
 ) -> anyhow::Result<()> {
     // A role that holds people's connections needs a second listener, on which other processes deliver updates.
     let deliveries = match role {
-        RoleName::ChatWs | RoleName::Gateway => {
+        RoleName::ChatWs => Some(bind_deliveries(&server.parts.settings).await?),
+        RoleName::Gateway if server.parts.settings.rooms_by_mind => {
             Some(bind_deliveries(&server.parts.settings).await?)
         }
         _ => None,
@@ -125,8 +127,12 @@ fn start_role(
     let roles = match role {
         // These two roles serve an API of their own on the listener, so they return early.
         RoleName::Gateway => {
-            server.start_gateway(listener, start_rooms(server, deliveries))?;
-            return Ok(Vec::new());
+            let chat = match deliveries {
+                Some(deliveries) => chat_parts_with_deliveries(server, deliveries),
+                None => chat_parts_without_deliveries(server),
+            };
+            server.start_gateway(listener, chat.clone())?;
+            return Ok(vec![WorldRole::LocalAnswers(chat)]);
         }
         RoleName::Characters => {
             server.start_characters_api(listener)?;
@@ -150,17 +156,22 @@ fn start_role(
         RoleName::Directory => vec![WorldRole::Directory],
         RoleName::Jobs => vec![WorldRole::Jobs(options.starts), WorldRole::Schedule],
         RoleName::ChatWs => {
-            chat_endpoint = Some(start_chat_ws(server, start_rooms(server, deliveries))?);
-            Vec::new()
+            let deliveries = deliveries.context("a chat-ws listens for updates")?;
+            let chat = chat_parts_with_deliveries(server, deliveries);
+            chat_endpoint = Some(start_chat_ws(server, chat.clone())?);
+            vec![WorldRole::LocalAnswers(chat)]
         }
-        RoleName::Mind => vec![WorldRole::Responder(start_rooms(server, None))],
+        RoleName::Mind => vec![WorldRole::Responder(chat_parts_without_deliveries(server))],
         RoleName::Dispatcher => {
             server.start_webhooks();
-            vec![WorldRole::Dispatcher(start_rooms(server, None))]
+            vec![WorldRole::Dispatcher(chat_parts_without_deliveries(server))]
         }
         RoleName::Relay => {
             server.start_upkeep();
-            vec![WorldRole::Journeys]
+            vec![
+                WorldRole::LocalAnswers(chat_parts_without_deliveries(server)),
+                WorldRole::Journeys,
+            ]
         }
     };
 
@@ -211,11 +222,10 @@ async fn bind_deliveries(settings: &Settings) -> anyhow::Result<DeliveryListener
 }
 
 /// Starts the service of a `chat-ws`.
-fn start_chat_ws(server: &Server, rooms: RoomService) -> anyhow::Result<ChatEndpoint> {
-    server.start_taking_over(&rooms);
-
+fn start_chat_ws(server: &Server, chat: ChatParts) -> anyhow::Result<ChatEndpoint> {
     Ok(ChatEndpoint {
-        talks: Talks::of_process(server.parts.talks.clone()).serving(rooms),
+        talks: Talks::of_process(server.parts.talks.clone())
+            .serving(Some(server.start_chat(chat)), None),
         auth: server.auth()?,
         clock: server.parts.clock.clone(),
         limits: ChatLimits::default(),
@@ -224,22 +234,18 @@ fn start_chat_ws(server: &Server, rooms: RoomService) -> anyhow::Result<ChatEndp
     })
 }
 
-/// Starts the service of talks, and serves `deliveries` if other processes are to push news to this one.
-fn start_rooms(server: &Server, deliveries: Option<DeliveryListener>) -> RoomService {
-    let address = deliveries
-        .as_ref()
-        .map_or_default(|deliveries| deliveries.address.clone());
-    let rooms = server.start_rooms(address, Some(Arc::new(GrpcCourier::default())));
+/// The shared chat parts of a process to which others push updates. This also starts serving `deliveries`.
+fn chat_parts_with_deliveries(server: &Server, deliveries: DeliveryListener) -> ChatParts {
+    let DeliveryListener { listener, address } = deliveries;
+    let chat = server.chat_parts(address, Some(Arc::new(GrpcCourier::default())));
+    let here = chat.here.clone();
+    let courier = chat.courier.clone();
+    let serving = serve_deliveries(listener, here, courier, server.shutdown());
+    server.lifecycle.vital("deliveries", serving);
+    chat
+}
 
-    if let Some(DeliveryListener { listener, .. }) = deliveries {
-        let serving = serve_deliveries(
-            listener,
-            rooms.holder(),
-            Arc::new(rooms.clone()),
-            server.shutdown(),
-        );
-        server.lifecycle.vital("deliveries", serving);
-    }
-
-    rooms
+/// The shared chat parts of a process that receives no updates, and therefore needs no address.
+fn chat_parts_without_deliveries(server: &Server) -> ChatParts {
+    server.chat_parts(String::new(), Some(Arc::new(GrpcCourier::default())))
 }

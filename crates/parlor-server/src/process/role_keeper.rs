@@ -130,7 +130,7 @@ impl RoleKeeper {
         index: usize,
         role: &WorldRole,
     ) -> anyhow::Result<()> {
-        let needed = role.tasks(world)?;
+        let needed = role.tasks(&self.server, world)?;
         let outdated: Vec<_> = running
             .extract_if(.., |tasks| {
                 tasks.role == index && !needed.contains(&tasks.key) && !role.drains_inboxes()

@@ -26,6 +26,7 @@ use parlor_runtime::ProcessRuntime;
 use parlor_services::director::Director;
 use parlor_services::model_connector::ConnectObstacle;
 use parlor_services::worlds::WorldList;
+use parlor_talks::talk::hub::ConnectionCounter;
 use parlor_talks::talk::parts::TalkParts;
 use parlor_workers::first_lines::FirstLines;
 use parlor_workers::replay::Recorder;
@@ -42,6 +43,8 @@ use tokio::net::TcpListener;
 
 /// The parts of a server process.
 pub struct ServerParts {
+    /// Counts the connections to chats and rooms together.
+    pub connections: ConnectionCounter,
     pub settings: Settings,
     /// Holds the running worlds.
     pub registry: Arc<WorldRegistry>,
@@ -86,6 +89,7 @@ impl ServerParts {
     /// Clones the shared parts, leaving out those that exist only once per process.
     pub(crate) fn handles(&self) -> Self {
         Self {
+            connections: self.connections.clone(),
             settings: self.settings.clone(),
             registry: self.registry.clone(),
             started: self.started.clone(),
@@ -169,7 +173,14 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
         // A fault can only affect a line that is sent over the bus.
         settings.tuning.chain.get_or_insert(1);
     }
-    check_backends(kind.has_separate_roles, &worlds, &*bus, &*store, &*cache)?;
+    check_backends(
+        kind.has_separate_roles,
+        &settings,
+        &worlds,
+        &*bus,
+        &*store,
+        &*cache,
+    )?;
 
     // Migrations come after the checks, so that a store that is refused has not been upgraded.
     prepare_store(&settings, &*store, kind.no_migrate).await?;
@@ -215,6 +226,7 @@ pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<
     let store_lock = store_note::write(config);
     let quota_bytes = Some(settings.storage_quota_bytes());
     Ok(ServerParts {
+        connections: ConnectionCounter::default(),
         settings,
         started: registry.worlds().names(),
         registry,
@@ -296,11 +308,18 @@ async fn connect_bus(
 /// Checks that processes can share the backends, if the roles run `has_separate_roles`.
 fn check_backends(
     has_separate_roles: bool,
+    settings: &Settings,
     worlds: &[Arc<World>],
     bus: &dyn Bus,
     store: &dyn Store,
     cache: &dyn Cache,
 ) -> anyhow::Result<()> {
+    if has_separate_roles && settings.rooms_by_mind && settings.cache == "memory" {
+        bail!(
+            "with 'rooms_by_mind', roles that run apart find each other through Redis: give them all \
+             --cache redis://host:6379"
+        );
+    }
     if has_separate_roles && !(bus.capabilities().is_shared && store.is_shared()) {
         bail!(
             "roles can only run apart on a bus and a store that processes share: set --bus amqp://.. \

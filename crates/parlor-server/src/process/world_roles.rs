@@ -2,17 +2,21 @@
 
 use crate::process::server::Server;
 use crate::process::workers::{Starts, named_characters, named_places};
-use parlor_talks::rooms::RoomService;
+use parlor_engine::settings::rooms::has_talks;
+use parlor_talks::chat::ChatParts;
 use parlor_workers::worker::cast::CastFilter;
 use parlor_world::{Origin, World};
 use std::sync::Arc;
 
 #[derive(Clone)]
 pub(crate) enum WorldRole {
+    /// Answers the chats of worlds that name no inboxes for them. Every process that accepts lines or sweeps the outbox
+    /// must have this role.
+    LocalAnswers(ChatParts),
     /// Writes the answers in a world with chat.
-    Responder(RoomService),
+    Responder(ChatParts),
     /// Stores and delivers those answers.
-    Dispatcher(RoomService),
+    Dispatcher(ChatParts),
     Cast(CastFilter),
     /// Acts for the characters that have these names.
     Characters(Vec<String>),
@@ -41,10 +45,11 @@ pub(super) type TaskKey = String;
 
 impl WorldRole {
     /// The roles of a process that has them all.
-    pub(super) fn all(rooms: &RoomService, bots: Option<u32>, starts: Starts) -> Vec<Self> {
+    pub(super) fn all(chat: &ChatParts, bots: Option<u32>, starts: Starts) -> Vec<Self> {
         let mut roles = vec![
-            Self::Responder(rooms.clone()),
-            Self::Dispatcher(rooms.clone()),
+            Self::LocalAnswers(chat.clone()),
+            Self::Responder(chat.clone()),
+            Self::Dispatcher(chat.clone()),
             Self::Cast(CastFilter::All),
             Self::Places(Vec::new()),
             Self::Directory,
@@ -64,14 +69,23 @@ impl WorldRole {
 
     /// The tasks that `world` needs for this role, as one key for each group of tasks. A key holds what the tasks
     /// depend on, so when it changes, they are replaced.
-    pub(super) fn tasks(&self, world: &World) -> anyhow::Result<Vec<TaskKey>> {
+    pub(super) fn tasks(&self, server: &Server, world: &World) -> anyhow::Result<Vec<TaskKey>> {
         if world.is_placeholder() {
-            return Ok(Vec::new());
+            let is_needed = matches!(self, Self::LocalAnswers(_));
+            return Ok(if is_needed {
+                vec![TaskKey::new()]
+            } else {
+                Vec::new()
+            });
         }
 
         let has_chat = world.has_chat();
         // The key is empty for tasks that never have to be replaced.
         let (is_needed, key) = match self {
+            Self::LocalAnswers(_) => (
+                has_talks(world) && !has_chat && server.parts.store.keeps_lines(),
+                TaskKey::new(),
+            ),
             Self::Responder(_) | Self::Dispatcher(_) => (has_chat, TaskKey::new()),
             Self::Cast(_) => (!has_chat, TaskKey::new()),
             Self::Characters(names) => {
@@ -119,8 +133,12 @@ impl WorldRole {
         replaces: bool,
     ) -> anyhow::Result<()> {
         match self {
-            Self::Responder(rooms) => server.start_responder(world, rooms),
-            Self::Dispatcher(rooms) => server.start_dispatcher(world, rooms),
+            Self::LocalAnswers(chat) => {
+                server.start_responder(world, chat);
+                server.start_dispatcher(world, chat);
+            }
+            Self::Responder(chat) => server.start_responder(world, chat),
+            Self::Dispatcher(chat) => server.start_dispatcher(world, chat),
             Self::Cast(whom) => server.start_cast(world, *whom),
             Self::Characters(names) => {
                 server.start_characters(world, &named_characters(world, names)?)

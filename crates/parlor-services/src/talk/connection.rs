@@ -15,8 +15,6 @@ pub struct TalkSlot {
     pub seat: SeatNumber,
     /// True if they were a guest when they connected.
     pub is_guest: bool,
-    /// True if the connection is for a chat alone, and so ends when that becomes a table.
-    pub only_chat: bool,
     /// Distinguishes the connections within one process.
     pub number: u64,
 }
@@ -52,7 +50,8 @@ pub enum TalkUpdate {
     Presence(Arc<Talk>),
     /// Earlier lines, names or the title have changed in ways that are not reported individually.
     Outdated,
-    /// The room had assumed that this connection was lost. No line follows until it is confirmed.
+    /// The room had assumed that this connection was lost. No line follows until [`crate::talk::port::TalkPort::confirm`] is
+    /// called.
     Withheld,
     /// The talk or the person's seat is gone; no more updates follow.
     Gone,
@@ -86,7 +85,7 @@ pub struct MissedLines {
 
 pub struct TalkConnection {
     pub slot: TalkSlot,
-    /// The talk as it was on connecting.
+    /// The talk as it was on connecting; a chat as [`Talk::of_chat`] sees it.
     pub room: Arc<Talk>,
     pub missed: MissedLines,
     /// Updates from now on. Ends with [`TalkUpdate::Gone`], or without it if they read too slowly.

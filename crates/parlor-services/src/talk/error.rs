@@ -133,6 +133,8 @@ pub enum TalkError {
     /// No seat is free; the sentence says why.
     #[error("{0}")]
     RoomFull(String),
+    #[error("you have a seat in {rooms_max} rooms: leave or delete one")]
+    TooManyRooms { rooms_max: usize },
 
     #[error("there is no character '{0}' here to talk with")]
     UnknownCharacter(String),

@@ -1,73 +1,50 @@
-//! What the processes that hold a talk tell each other.
+//! What the writer of a room's turn reports to the process that holds the room, which may be the same process.
 
-use async_trait::async_trait;
-use chrono::{DateTime, Utc};
-use parlor_model::talks::talk::{SeatNumber, TalkLine, TalkState};
-use parlor_model::{AnswerState, ConversationId, MessageId};
-use parlor_ports::PortResult;
-use parlor_ports::cache::SessionHolder;
+use parlor_model::talks::care::CareVerdict;
+use parlor_model::talks::talk::Privacy;
+use parlor_model::{AnswerState, LineMarks};
 use serde::{Deserialize, Serialize};
 
-/// What the audience of a turn learns while it is written. It is delivered at most once, to those who are connected.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum TurnNotice {
-    /// The character in this seat begins to write a new line.
-    Typing(SeatNumber),
-    /// A piece of that line.
-    Piece {
-        speaker: SeatNumber,
-        answers: MessageId,
-        text: String,
-        is_in_chat: bool,
+pub enum TurnNews {
+    /// The prompt is ready; says what the turn's words will be drawn from.
+    Prompted {
+        privacy: Privacy,
+        is_scripted: bool,
     },
-    /// The character is regenerating or continuing one of its lines.
-    Rewriting {
-        line: MessageId,
-        /// True if the pieces are appended to its text instead of replacing it.
-        continues: bool,
-    },
-    /// A piece of such a line.
-    RewritePiece { line: MessageId, text: String },
-    Status {
-        state: AnswerState,
-        /// True if no more of the answer will arrive.
-        is_over: bool,
-    },
+    /// The character begins to write, or begins again.
+    Begun,
+    Piece(String),
+    /// The model can't answer yet.
+    Delayed(AnswerState),
+    Ended(TurnEnd),
 }
 
-/// A revision of a chat in which a line is added, and its members stay as they are.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct AddedLine {
-    pub revision: u32,
-    pub updated_at: DateTime<Utc>,
-    pub state: TalkState,
-    pub line: TalkLine,
+/// The result of an attempt to write a turn.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TurnEnd {
+    Said(TurnWords),
+    /// The turn can never be taken, because a member or a line that it needs is gone, or it is gossip that is refused.
+    Void,
+    /// No text could be generated, and there will be no retry.
+    Failed,
+    /// It was stopped, or the turn has changed.
+    Unwanted,
+    /// It should be retried.
+    Again,
 }
 
-/// News of a talk on its way to a process that holds the talk's connections.
-#[derive(Debug, Clone, PartialEq)]
-pub enum TalkNews {
-    /// It spares the process a read of the store. A table's lines are never sent.
-    Line(Box<AddedLine>),
-    /// The store has this revision.
-    Revised(u32),
-    /// A notice for the connections of these seats.
-    Notice(Vec<SeatNumber>, TurnNotice),
-    /// The talk was deleted.
-    Gone,
-}
-
-/// Delivers news of talks to processes.
-#[async_trait]
-pub trait Courier: Send + Sync {
-    /// Delivers news to a holder, at most once: a holder that misses some finds the changes in the store.
-    ///
-    /// # Errors
-    /// Retryable if the holder can't be reached; some of the news may have been delivered.
-    async fn deliver(
-        &self,
-        to: &SessionHolder,
-        news: Vec<(ConversationId, TalkNews)>,
-    ) -> PortResult<()>;
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TurnWords {
+    pub text: String,
+    /// True if no model was asked.
+    pub is_scripted: bool,
+    /// What went wrong with the model, if this is a fallback line or an incomplete one.
+    pub trouble: Option<AnswerState>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verdict: Option<CareVerdict>,
+    #[serde(flatten)]
+    pub marks: LineMarks,
 }

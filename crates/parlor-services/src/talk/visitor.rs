@@ -1,6 +1,5 @@
 //! The person who takes part in a talk.
 
-use parlor_model::people::account::Account;
 use uuid::Uuid;
 
 /// A person who wants to join.
@@ -19,17 +18,6 @@ pub struct Visitor {
 }
 
 impl Visitor {
-    /// The person with this account, with the rights of the program that embeds the server.
-    pub fn of(account: &Account) -> Self {
-        Self {
-            account: account.id.0,
-            username: account.username.to_string(),
-            name: account.chosen_name(),
-            may_edit: true,
-            is_operator: false,
-        }
-    }
-
     /// True if they were a guest when they joined; they may have signed up since.
     pub fn is_guest(&self) -> bool {
         parlor_model::people::account::is_guest(&self.username)

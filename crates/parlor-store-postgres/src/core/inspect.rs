@@ -61,7 +61,7 @@ UNION SELECT world COLLATE "C" FROM directory_versions
 UNION SELECT world COLLATE "C" FROM llm_usage
 UNION SELECT world COLLATE "C" FROM journey_runs
 UNION SELECT world COLLATE "C" FROM removed_months
-UNION SELECT world COLLATE "C" FROM rooms
+UNION SELECT world COLLATE "C" FROM sessions
 ORDER BY 1"#;
 
 #[async_trait]

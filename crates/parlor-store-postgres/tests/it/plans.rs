@@ -3,27 +3,22 @@
 use crate::fixture::{START, apply, conversation, message_id, now, open, row, say, world};
 use crate::place::Place;
 use chrono::TimeDelta;
-use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::words;
 use parlor_model::{
-    AccountId, Conversation, ConversationId, ConversationStatus, Effects, EventId, MessageId,
-    SpeakerRole, SystemClock,
+    AccountId, Conversation, ConversationId, ConversationStatus, Effects, EventId, SystemClock,
 };
 use parlor_ports::inspect::Inspection;
 use parlor_ports::page::Cursor;
 use parlor_ports::recall::{Recall, SearchRequest, Sort};
-use parlor_ports::room_store::{RoomAppend, TalkLineFilter};
 use parlor_ports::store::{
     AbandonedFilter, Changes, ConversationFilter, ConversationStore, MessageCursor, OutboxStore,
     SceneRequest, StepStore, Store, StoreAdmin,
 };
-use parlor_ports::talks::TalkSelection;
 use parlor_store_postgres::PostgresStore;
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use uuid::Uuid;
 
 const TALKS: u32 = 3_000;
 const ROWS: u32 = 20_000;
@@ -58,60 +53,20 @@ async fn fill(store: &PostgresStore) {
 const FILL_CHATS_SQL: &str = "
 INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
 SELECT id, id, id, '', false, 0, '', created_at FROM conversations;
-INSERT INTO rooms (id, world, owner, revision, created_at, updated_at, state, lines,
-    character, character_id, address, username, ended_at)
-SELECT id, world, id, 1, created_at, created_at, jsonb_build_object('lines', 2, 'seats', 2), 2,
-    'ross', id, 'ross', '', created_at FROM conversations;
-INSERT INTO room_members (room_id, seat, account, member)
-SELECT id, seat, account,
-    jsonb_build_object('seat', seat, 'name', 'Ross', 'account', account, 'standing', 'seated', 'hosts', '[]'::jsonb)
-FROM conversations, LATERAL (VALUES (1, NULL), (2, id)) m (seat, account);
-INSERT INTO room_lines (room_id, line_order, id, account, line)
-SELECT conversation_id, line_order, id, conversation_id,
-    jsonb_build_object('id', id, 'order', line_order, 'seat', 2, 'role', 'user', 'text', body, 'to', '[1]'::jsonb,
-        'audience', '[1, 2]'::jsonb, 'account', conversation_id, 'at', created_at)
-FROM messages;
-ANALYZE accounts, rooms, room_members, room_lines";
+INSERT INTO sessions (id, world, character, character_id, owner, username, status, lines, created_at, updated_at, lease_until)
+SELECT id, world, 'ross', id, id, '', 'CLOSED', 2, created_at, created_at, created_at FROM conversations;
+INSERT INTO session_lines (session_id, line_order, id, role, fallback, created_at, content)
+SELECT conversation_id, line_order, id, 'user', false, created_at, body FROM messages;
+ANALYZE accounts, sessions, session_lines";
 
 /// Statements of `parlor-store-sql` that run for each line of a chat.
 async fn chat(store: &dyn Store, id: ConversationId) {
     store.account(AccountId(id.0)).await.unwrap().unwrap();
-    store.rooms(&[id]).await.unwrap();
-    store.room_revisions(&[id]).await.unwrap();
-    store
-        .room_lines(TalkLineFilter::first(id, 20))
-        .await
-        .unwrap();
+    store.session(id).await.unwrap().unwrap();
+    store.session_lines(id, 0, 20).await.unwrap();
+    store.lines_since(&[(id, 1)]).await.unwrap();
     store.care_context(id.0, id).await.unwrap();
-    store.lease_chats(&[id], None, now()).await.unwrap();
-
-    let mut room = store.room(id).await.unwrap().unwrap();
-    room.revision += 1;
-    room.state.lines += 1;
-    let order = room.state.lines;
-    let line_id = MessageId::derive(id.0, &format!("chat {order}"));
-    let append = RoomAppend {
-        room: Arc::new(room),
-        members: Vec::new(),
-        line: Some(TalkLine::in_chat(
-            line_id,
-            order,
-            SpeakerRole::User,
-            "hi",
-            now(),
-            id.0,
-        )),
-        event: None,
-    };
-    assert_eq!(store.append_to_rooms(&[append]).await, Ok(vec![true]));
-}
-
-/// Statements that list a person's talks.
-async fn talk_lists(store: &dyn Store, person: Uuid) {
-    for selection in [TalkSelection::All, TalkSelection::Chats] {
-        let page = store.talks(person, &selection, None, 20).await.unwrap();
-        store.last_lines(&page.items, person).await.unwrap();
-    }
+    store.renew_sessions(&[id], now()).await.unwrap();
 }
 
 /// Rows read by sequential scans so far, of each table (partitions too).
@@ -282,7 +237,6 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
             operations(&store, &talk).await;
         }
         chat(&store, talk.id).await;
-        talk_lists(&store, talk.id.0).await;
         words(&store).await;
         outbox(&store).await;
     }

@@ -302,8 +302,8 @@ async fn the_chat_views_have_the_expected_columns_and_indexes() {
     );
     for (index, of) in [
         ("idx_user_character", "(username, character_id)"),
-        ("idx_session_messages", "(room_id, line_order)"),
-        ("idx_message_role", "(line ->> 'role'::text)"),
+        ("idx_session_messages", "(session_id, line_order)"),
+        ("idx_message_role", "(role)"),
     ] {
         let definition: String = sqlx::query_scalar(
             "SELECT indexdef FROM pg_indexes

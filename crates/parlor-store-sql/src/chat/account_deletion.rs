@@ -1,6 +1,6 @@
 //! Deletes an account with everything that doesn't cascade from its row.
 
-use super::{catalogue, rooms};
+use super::{catalogue, rooms, session_deletion};
 use crate::database::Database;
 use crate::error::SqlResult;
 use crate::query::query;
@@ -52,9 +52,10 @@ pub(super) async fn delete_in_steps(
 async fn delete(tx: &SqlTransaction, account: Uuid) -> SqlResult<bool> {
     tx.run(query!(LOCK, account)).await;
     rooms::forget_account(tx, account).await?;
-    // Whoever begins a talk or creates a character meanwhile waits for this row, and then finds no account.
+    // Whoever begins a session or creates a character meanwhile waits for this row, and then finds no account.
     let existed = tx.run(query!(DELETE, account).erasing()).await > 0;
     catalogue::remove_all_of(tx, account).await?;
+    session_deletion::delete(tx, account, None).await?;
     tx.run(query!(LEAVE_BATCHES, account, Uuid::nil()).slow())
         .await;
     for statement in [

@@ -1,13 +1,14 @@
 //! Posted facts, and the lines of a person's case.
 
+use super::fragments::LINE_COLUMNS;
 use crate::database::Database;
 use crate::parameter::AsJson;
 use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
 use parlor_model::talks::plot::{CaseLine, PostedFact};
-use parlor_model::talks::talk::{SeatNumber, TalkLine};
-use parlor_model::{ConversationId, FactId, Slug};
+use parlor_model::talks::talk::{PERSON_SEAT, SeatNumber, TalkLine};
+use parlor_model::{ConversationId, FactId, SessionLine, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::facts::{FactChange, FactPosting, FactStore};
 use uuid::Uuid;
@@ -24,8 +25,13 @@ statements! {
     POST = "INSERT INTO facts (world, id, revision, fact) VALUES ($1, $2, $3, $4)";
     WITHDRAW = "UPDATE facts SET revision = $3, fact = NULL WHERE world = $1 AND id = $2 AND fact IS NOT NULL";
     CHANGES = "SELECT revision, id, fact FROM facts WHERE world = $1 AND revision > $2 ORDER BY revision LIMIT $3";
-    /// The `LIKE` conditions repeat those of a partial index, so that the index can be used.
-    CASE = r#"SELECT r.id, m.seat::bigint, l.line FROM room_members m CROSS JOIN rooms r
+    /// In this and the next, the `LIKE` conditions repeat those of a partial index, so that the index can be used. A
+    /// unary `+` keeps SQLite from using an index on that column.
+    CASE_IN_CHATS = "SELECT s.id,", LINE_COLUMNS, r#"FROM sessions s
+        CROSS JOIN session_lines l {|INDEXED BY session_lines_of_cases}
+        WHERE s.owner = $2 AND {|+}s.world = $1 AND {l.session_id = s.id|l.session = s.seq}
+        AND (l.changes ->> 'plot' LIKE '%"telling"%' OR l.changes ->> 'plot' LIKE '%"accusation"%')"#;
+    CASE_IN_ROOMS = r#"SELECT r.id, m.seat::bigint, l.line FROM room_members m CROSS JOIN rooms r
         CROSS JOIN room_lines l {|INDEXED BY room_lines_of_cases}
         WHERE m.account = $2 AND r.{id|seq} = m.{room_id|room} AND r.world = $1 AND l.{room_id|room} = r.{id|seq}
         AND (l.line -> 'changes' ->> 'plot' LIKE '%"telling"%' OR l.line -> 'changes' ->> 'plot' LIKE '%"accusation"%')"#;
@@ -101,10 +107,17 @@ impl FactStore for dyn Database {
 
     async fn case_lines(&self, world: &Slug, person: Uuid) -> PortResult<Vec<CaseLine>> {
         const DOING: &str = "read what somebody was told";
-        let lines: Vec<(ConversationId, SeatNumber, TalkLine)> =
-            self.rows(DOING, query!(CASE, world, person)).await?;
-        Ok(lines
+        // Chats are read first, so a chat that becomes a room meanwhile is found twice rather than missed.
+        let in_chats: Vec<(ConversationId, SessionLine)> = self
+            .rows(DOING, query!(CASE_IN_CHATS, world, person))
+            .await?;
+        let in_rooms: Vec<(ConversationId, SeatNumber, TalkLine)> = self
+            .rows(DOING, query!(CASE_IN_ROOMS, world, person))
+            .await?;
+        Ok(in_chats
             .into_iter()
+            .map(|(talk, line)| (talk, PERSON_SEAT, TalkLine::of_chat(line, person)))
+            .chain(in_rooms)
             .map(|(talk, seat, line)| CaseLine { talk, seat, line })
             .collect())
     }

@@ -43,7 +43,7 @@ statements! {
     /// The rooms stay locked, so no line is added to them meanwhile.
     MOVE_ROOMS = "UPDATE rooms AS r SET revision = revision + 1, owner = CASE WHEN owner = $1 THEN $2 ELSE owner END
         WHERE", ROOMS_OF_PERSON;
-    RENAME_IN_CHATS = "UPDATE rooms SET username = $2 WHERE owner = $1 AND username <> $2";
+    MOVE_SESSIONS = "UPDATE sessions SET owner = $2, username = $3 WHERE owner = $1";
     MOVE_SEATS = "UPDATE room_members SET account = $2,
         member = {jsonb_set(member, '{account}', $3)|json_set(member, '$.account', json($3))} WHERE account = $1";
     MOVE_ROOM_LINES = "UPDATE room_lines SET account = $2,
@@ -57,8 +57,9 @@ statements! {
     /// guest's talks that is not separate gets a mark of its own, and the common one, whose key is $2, is deleted.
     CLEAR_EACH_TALK = "INSERT INTO notebook_marks AS n (owner, world, character, key, talk, at, hides_line, is_pinned)
         SELECT m.owner, m.world, m.character, t.id, t.id, m.at, false, false FROM notebook_marks m, (
-            SELECT r.id, r.world FROM rooms r WHERE", ROOMS_OF_PERSON, "
-                AND (r.state -> 'options' ->> 'is_separate')::boolean IS NOT TRUE
+            SELECT id, world FROM sessions
+            WHERE owner = $1 AND ({(options ->> 'is_separate')::boolean|options ->> 'is_separate'}) IS NOT TRUE
+            UNION ALL SELECT r.id, r.world FROM rooms r WHERE", ROOMS_OF_PERSON, "AND r.state -> 'options' ->> 'is_separate' IS NULL
         ) t WHERE m.owner = $1 AND m.key = $2 AND t.world = m.world
         ON CONFLICT (owner, world, character, key) DO UPDATE SET at = greatest(n.at, excluded.at)";
     DROP_COMMON_CLEARING = "DELETE FROM notebook_marks WHERE owner = $1 AND key = $2";
@@ -184,7 +185,8 @@ impl Guests for dyn Database {
             account.name,
             password
         );
-        let rename_in_chats = query!(RENAME_IN_CHATS, id, account.username);
+        // The owner stays the same, so this only changes the username in the sessions.
+        let rename_sessions = query!(MOVE_SESSIONS, id, id, account.username);
         self.transaction("give a guest an account", move |tx| async move {
             let is_guest = tx.run(query!(LOCK, id)).await > 0;
             if !is_guest {
@@ -196,14 +198,14 @@ impl Guests for dyn Database {
             }
 
             tx.run(query!(REMOVE, id)).await;
-            tx.run(rename_in_chats).await;
+            tx.run(rename_sessions).await;
             Ok(CreateResult::Created)
         })
         .await
     }
 
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
-        let rename_in_chats = query!(RENAME_IN_CHATS, to.id, to.username);
+        let move_sessions = query!(MOVE_SESSIONS, guest, to.id, to.username);
         let account_id = to.id.0;
         self.transaction("transfer a guest's data", move |tx| async move {
             if tx.run(query!(LOCK, guest)).await == 0 {
@@ -216,7 +218,7 @@ impl Guests for dyn Database {
 
             tx.run(query!(MOVE_ROOMS, guest, account_id)).await;
             rooms::merge_seats(&tx, guest.0, account_id).await?;
-            tx.run(rename_in_chats).await;
+            tx.run(move_sessions).await;
             for &statement in HAND_OVER {
                 tx.run(query!(*statement, guest, account_id, AsJson(account_id)))
                     .await;

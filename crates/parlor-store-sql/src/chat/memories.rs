@@ -9,8 +9,7 @@ use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::talk::{RoomCharacter, TalkLine, TalkMember, TalkOptions};
-use parlor_model::talks::talk_options::ChosenPersona;
+use parlor_model::talks::talk::{RoomCharacter, TalkLine, TalkOptions};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory, ReplacedText};
@@ -49,18 +48,16 @@ statements! {
     CLEAR_DEFAULT_NOTE = "DELETE FROM default_notes WHERE account = $1";
 
     /// Only the chats that have or had a persona, or that are separate stories.
-    CHAT_OPTIONS = "SELECT r.id, (state -> 'options' ->> 'is_separate')::boolean IS TRUE,
-            {state -> 'personas' -> '2' ->> 'id'|state ->> '$.personas.2.id'}, member
-        FROM rooms r CROSS JOIN room_members m WHERE {m.room_id = r.id|m.room = r.seq} AND m.seat = 2
-            AND owner = $1 AND world = $2 AND character = $3
-            AND coalesce(state ->> 'personas', member ->> 'earlier_personas', state -> 'options' ->> 'is_separate') IS NOT NULL";
-    SHARED_ROOMS = "SELECT r.id, r.revision FROM rooms r WHERE", ROOMS_WITH_SEAT, "AND r.world = $2 AND r.character IS NULL
+    CHAT_OPTIONS = "SELECT id, {options - 'kept_greeting'|json_remove(options, '$.kept_greeting')} FROM sessions
+        WHERE owner = $1 AND world = $2 AND character = $3
+            AND coalesce(options ->> 'persona', options ->> 'earlier_personas', options ->> 'is_separate') IS NOT NULL";
+    SHARED_ROOMS = "SELECT r.id, r.revision FROM rooms r WHERE", ROOMS_WITH_SEAT, "AND r.world = $2
         AND EXISTS (SELECT 1 FROM room_members WHERE {room_id = r.id|room = r.seq} AND member -> 'character' ->> 'slug' = $3)
         ORDER BY r.updated_at DESC, {r.id|r.seq DESC} LIMIT $4";
     ROOM_CHARACTERS = "SELECT DISTINCT r.world, member -> 'character' ->> 'slug',
             {(member #>> '{character,companion}')::uuid|unhex(member ->> '$.character.companion', '-')}
         FROM rooms r JOIN room_members ON {room_id = r.id|room = r.seq}
-        WHERE", ROOMS_OF_PERSON, "AND r.character IS NULL AND member ->> 'character' IS NOT NULL";
+        WHERE", ROOMS_OF_PERSON, "AND member ->> 'character' IS NOT NULL";
     /// The lines of the room $1 before the order $2 that the character in the seat $3 heard, newest first, up to $6
     /// lines and $7 bytes. An ordinary line must also have been heard by all seats in $4. A line that passes on gossip
     /// must be about one of the people in $5.
@@ -147,26 +144,8 @@ impl Memories for dyn Database {
             acquaintance.world,
             acquaintance.character
         );
-        let rows: Vec<(ConversationId, bool, Option<String>, TalkMember)> = self
-            .rows("read the options of somebody's chats", list)
-            .await?;
-
-        let chats = rows.into_iter().map(|(chat, is_separate, persona, owner)| {
-            let options = TalkOptions {
-                is_separate,
-                persona: persona.and_then(|id| {
-                    Some(ChosenPersona {
-                        id: id.parse().ok()?,
-                        name: owner.name.to_string(),
-                    })
-                }),
-                earlier_personas: owner.earlier_personas,
-                ..TalkOptions::default()
-            };
-            (chat, options)
-        });
-
-        Ok(chats.collect())
+        self.rows("read the options of somebody's chats", list)
+            .await
     }
 
     async fn zone(&self, person: Uuid) -> PortResult<Option<String>> {

@@ -33,7 +33,7 @@ statements! {
 
     KEEP_RECALL = "INSERT INTO answer_recalls (talk, answer, owner, world, character, at, keys)
         SELECT $1, $2, id, $4, $5, $6, $7 FROM accounts
-        WHERE id = $3 AND EXISTS (SELECT 1 FROM rooms WHERE id = $1)
+        WHERE id = $3 AND (EXISTS (SELECT 1 FROM sessions WHERE id = $1) OR EXISTS (SELECT 1 FROM rooms WHERE id = $1))
         FOR KEY SHARE ON CONFLICT (talk, answer) DO UPDATE SET owner = $3, at = $6, keys = $7";
     /// Keeps the answer $2 and the latest $3 others.
     DROP_OLD_RECALLS = "DELETE FROM answer_recalls WHERE talk = $1 AND answer IN

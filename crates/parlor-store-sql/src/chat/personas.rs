@@ -1,16 +1,13 @@
 //! People's personas.
 
-use super::room_commit::RoomRevision;
 use crate::database::Database;
 use crate::decode_fields;
-use crate::error::SqlResult;
-use crate::query::query;
+use crate::parameter::AsJson;
+use crate::query::{Query, query};
 use crate::statement::statements;
-use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
 use parlor_model::talks::persona::{PERSONAS_MAX, Persona};
-use parlor_model::talks::talk::{PERSON_SEAT, Talk};
-use parlor_model::text::nameless::NAMELESS;
+use parlor_model::talks::talk_options::{PersonaChoice, TalkChange};
 use parlor_ports::PortResult;
 use parlor_ports::personas::PersonaStore;
 use uuid::Uuid;
@@ -31,9 +28,10 @@ statements! {
     /// Sets the flag of the persona $2 to $3. If $3 is true, the previous default loses its flag.
     SET_DEFAULT = "UPDATE personas SET is_default = (id = $2 AND $3) WHERE owner = $1 AND (id = $2 OR (is_default AND $3))";
     DELETE = "DELETE FROM personas WHERE owner = $1 AND id = $2";
-    /// The chats with the persona $2. Locks in id order, like every statement that locks several rooms.
-    LOCK_CHATS = "SELECT", super::rooms::COLUMNS, "FROM rooms r WHERE owner = $1 AND character IS NOT NULL
-        AND {state -> 'personas' -> '2' ->> 'id'|state ->> '$.personas.2.id'} = $2 ORDER BY r.id FOR NO KEY UPDATE OF r";
+    /// Patches the options of the chats with the persona $2. Locks in id order, like every statement that locks several
+    /// sessions.
+    CHANGE_IN_CHATS = "UPDATE sessions SET options = {options || $3|json_patch(options, $3)} WHERE id IN (
+        SELECT id FROM sessions WHERE owner = $1 AND options -> 'persona' ->> 'id' = $2 {ORDER BY id|} FOR UPDATE)";
 
     FIND = "SELECT", COLUMNS, "FROM personas WHERE owner = $1 AND id = $2";
     FIND_DEFAULT = "SELECT", COLUMNS, "FROM personas WHERE owner = $1 AND is_default";
@@ -68,14 +66,11 @@ impl PersonaStore for dyn Database {
             description,
             ..
         } = persona;
+        let rename = change_in_chats(*owner, *id, PersonaChoice::As(persona.to_chosen()));
         let change = query!(CHANGE, owner, id, name, description).erasing();
-        let (owner, id, name) = (*owner, *id, name.clone());
-
-        self.transaction("change a persona", move |tx| async move {
-            rename_in_chats(&tx, owner, id, Some(&name)).await?;
-            Ok(tx.run(change).await > 0)
-        })
-        .await
+        // The result is that of the last query, which tells whether the persona exists.
+        self.atomically("change a persona", vec![rename, change])
+            .await
     }
 
     async fn set_persona_picture(
@@ -105,11 +100,10 @@ impl PersonaStore for dyn Database {
     }
 
     async fn delete_persona(&self, owner: Uuid, id: Uuid) -> PortResult<bool> {
-        self.transaction("delete a persona", move |tx| async move {
-            rename_in_chats(&tx, owner, id, None).await?;
-            Ok(tx.run(query!(DELETE, owner, id).erasing()).await > 0)
-        })
-        .await
+        let remove_from_chats = change_in_chats(owner, id, PersonaChoice::Themselves);
+        let delete = query!(DELETE, owner, id).erasing();
+        self.atomically("delete a persona", vec![remove_from_chats, delete])
+            .await
     }
 
     async fn persona(&self, owner: Uuid, id: Uuid) -> PortResult<Option<Persona>> {
@@ -127,23 +121,11 @@ impl PersonaStore for dyn Database {
     }
 }
 
-/// Gives the owner this name in all chats in which they play the persona `id`. Without a name, they are themselves again.
-async fn rename_in_chats(
-    tx: &SqlTransaction,
-    owner: Uuid,
-    id: Uuid,
-    name: Option<&str>,
-) -> SqlResult<()> {
-    let chats: Vec<Talk> = tx.rows(query!(LOCK_CHATS, owner, id.to_string())).await?;
-
-    for mut chat in chats {
-        if name.is_none() {
-            chat.state.personas.clear();
-        }
-        chat.rename(PERSON_SEAT, name.unwrap_or(NAMELESS).into());
-        chat.revision += 1;
-        RoomRevision::new(&chat, &chat.members, &[]).write(tx).await;
-    }
-
-    Ok(())
+/// Builds the query that puts `choice` in place of the persona `id` in all chats that use it.
+fn change_in_chats(owner: Uuid, id: Uuid, choice: PersonaChoice) -> Query {
+    let change = TalkChange {
+        persona: Some(choice),
+        ..TalkChange::default()
+    };
+    query!(CHANGE_IN_CHATS, owner, id.to_string(), AsJson(&change))
 }

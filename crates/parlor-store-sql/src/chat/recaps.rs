@@ -25,7 +25,7 @@ statements! {
         ORDER BY through, digest";
     /// Inserts a placeholder for a recap that is being written. An empty text marks it as unfinished.
     BEGIN = "INSERT INTO story_summaries (talk, digest, through, outline, text) SELECT $1, $2, $3, $4, ''
-        WHERE EXISTS (SELECT 1 FROM rooms WHERE id = $1)
+        WHERE EXISTS (SELECT 1 FROM sessions WHERE id = $1) OR EXISTS (SELECT 1 FROM rooms WHERE id = $1)
         ON CONFLICT (talk, digest) DO NOTHING";
     /// Keeps the $2 unfinished recaps that reach furthest.
     DROP_UNFINISHED = "DELETE FROM story_summaries WHERE talk = $1 AND digest IN

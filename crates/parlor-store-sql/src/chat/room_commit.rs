@@ -1,6 +1,6 @@
 //! Writes the next revision of a room.
 
-use super::deliveries;
+use super::deliveries::{self, QUEUE};
 use super::fragments::IN_ROOM;
 use super::summaries::VOID_OF_ROOM_LINE;
 use crate::parameter::{AsJson, each};
@@ -8,21 +8,16 @@ use crate::query::{Query, query};
 use crate::statement::{SKIP, statements};
 use crate::transaction::SqlTransaction;
 use parlor_model::ConversationId;
-use parlor_model::talks::session::character_id;
 use parlor_model::talks::talk::{Talk, TalkLine, TalkMember};
 
 /// The value by which members and lines refer to the room $1: its id in PostgreSQL, and its `seq` in SQLite.
 const ROOM_KEY: &str = "{$1|(SELECT seq FROM rooms WHERE id = $1)}";
+const NEXT_REVISION: &str = "UPDATE rooms SET revision = $2, updated_at = $3, state = $4 WHERE id = $1 AND revision = $2 - 1";
+
 statements! {
-    /// Writes no row if the owner's account is gone.
-    CREATE = "INSERT INTO rooms (id, revision, updated_at, state, lines, changes, turn_host, world, owner, created_at,
-            character, address, username, ended_at {, character_id|})
-        SELECT $1, $2, $3, $4, $5, $6, $7, $8, id, $10, $11, $12, $13, $14 {, $15|}
-        FROM accounts WHERE id = $9 FOR KEY SHARE ON CONFLICT (id) DO NOTHING";
-    CHANGE = "UPDATE rooms SET revision = $2, updated_at = greatest(updated_at, $3), state = $4, lines = $5, changes = $6,
-        turn_host = $7 WHERE id = $1 AND revision = $2 - 1";
-    DROP_MARK = "UPDATE rooms SET character = NULL, address = NULL, username = NULL, ended_at = NULL {, character_id = NULL|}
-        WHERE id = $1 AND character IS NOT NULL";
+    CREATE = "INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
+        VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (id) DO NOTHING";
+    CHANGE = NEXT_REVISION;
     KNOWN_LINES = "SELECT 1 FROM room_lines WHERE", IN_ROOM, "AND id = ANY ($2)";
     /// Finds a row if this revision overwrites the room's note. It is only run to make SQLite erase the old note.
     REPLACES_NOTE = SKIP => sqlite: "SELECT 1 FROM rooms
@@ -35,6 +30,37 @@ statements! {
     WRITE_LINES = "INSERT INTO room_lines ({room_id, line_order|room, ord}, id, account, line {|, audience, is_gossip})
         SELECT", ROOM_KEY, ", l.* {|, $6, $7} FROM unnest($2, $3, $4, $5) AS l (number, id, account, line) WHERE true
         ON CONFLICT ({room_id|room}, id) DO UPDATE SET line = excluded.line {|, audience = $6}";
+    /// All of the above in one round trip. Gives a row if the room has the next revision, and otherwise writes nothing.
+    APPEND_AT_ONCE = "WITH said AS (
+            SELECT (line ->> 'order')::bigint AS number, (line ->> 'id')::uuid AS id, (line ->> 'account')::uuid, line
+            FROM jsonb_array_elements($6) line
+        ), room AS (", NEXT_REVISION, "
+            AND NOT EXISTS (SELECT FROM room_lines WHERE room_id = $1 AND id = ANY (ARRAY(SELECT id FROM said)))
+            RETURNING id, world
+        ), members AS (
+            INSERT INTO room_members (room_id, seat, account, member)
+            SELECT room.id, (m ->> 'seat')::bigint, (m ->> 'account')::uuid, m FROM room, jsonb_array_elements($5) m
+            ON CONFLICT (room_id, seat) DO UPDATE SET member = excluded.member
+        ), lines AS (
+            INSERT INTO room_lines (room_id, line_order, id, account, line) SELECT room.id, said.* FROM room, said
+        ), e (talk, in_room, world, kind, change, line_id, line_order, at) AS (
+            SELECT room.id, true, world, 'line', NULL, said.id, number, (line ->> 'at')::timestamptz FROM room, said
+        ), queued AS (", QUEUE, ") SELECT id FROM room"
+        => sqlite: SKIP;
+}
+
+/// Builds the single statement with which PostgreSQL stores nearly every line. The room must exist, and no earlier line
+/// may change.
+pub(super) fn append_at_once(room: &Talk, members: &[&TalkMember], lines: &[TalkLine]) -> Query {
+    query!(
+        APPEND_AT_ONCE,
+        room.id,
+        room.revision,
+        room.updated_at,
+        AsJson(&room.state),
+        AsJson(members),
+        AsJson(lines)
+    )
 }
 
 /// The queries that write a revision of a room.
@@ -46,8 +72,8 @@ pub(super) struct RoomRevision {
     replaces_note: Option<Query>,
     /// Creates the room's row, or moves it to this revision.
     head: Query,
-    /// Write the members, the lines and their webhook deliveries, and take the mark from a chat that has become a table.
-    contents: Vec<Query>,
+    /// Write the members, the lines and their webhook deliveries.
+    contents: [Query; 3],
 }
 
 impl RoomRevision {
@@ -60,6 +86,7 @@ impl RoomRevision {
         let members: Vec<_> = members.into_iter().collect();
         let new_lines = lines.iter().filter(|line| line.changes.is_unedited());
         let has_changed_lines = lines.iter().any(|line| !line.changes.is_unedited());
+        let head = if room.revision == 1 { &CREATE } else { &CHANGE };
         let write_members = query!(
             WRITE_MEMBERS,
             room.id,
@@ -67,15 +94,6 @@ impl RoomRevision {
             each(members.iter().map(|member| member.account)),
             each(members.iter().map(AsJson))
         );
-        let mut contents = vec![
-            write_members,
-            write_lines(room.id, lines).erasing_if(has_changed_lines),
-            deliveries::of_room_lines(room, lines),
-        ];
-        if room.state.was_chat && lines.is_empty() {
-            contents.push(query!(DROP_MARK, room.id));
-        }
-
         Self {
             known_lines: query!(KNOWN_LINES, room.id, each(new_lines.map(|line| line.id))),
             replaces_note: lines.is_empty().then(|| {
@@ -86,8 +104,21 @@ impl RoomRevision {
                     room.state.options.note
                 )
             }),
-            head: write_head(room),
-            contents,
+            head: query!(
+                *head,
+                room.id,
+                room.revision,
+                room.updated_at,
+                AsJson(&room.state),
+                room.world,
+                room.owner,
+                room.created_at
+            ),
+            contents: [
+                write_members,
+                write_lines(room.id, lines).erasing_if(has_changed_lines),
+                deliveries::of_room_lines(room, lines),
+            ],
         }
     }
 
@@ -111,32 +142,6 @@ impl RoomRevision {
         }
         true
     }
-}
-
-fn write_head(room: &Talk) -> Query {
-    let statement = if room.revision == 1 { &CREATE } else { &CHANGE };
-    let chat = room.chat.as_ref();
-
-    query!(
-        *statement,
-        room.id,
-        room.revision,
-        room.updated_at,
-        AsJson(&room.state),
-        room.state.lines,
-        room.state.changes,
-        room.turn_host(),
-        room.world,
-        room.owner,
-        room.created_at,
-        room.partner(),
-        chat.map(|chat| &chat.address),
-        chat.map(|chat| &chat.username),
-        chat.and_then(|chat| chat.ended_at),
-        room.partner()
-            .filter(|_| room.revision == 1)
-            .map(|partner| character_id(&room.world, partner))
-    )
 }
 
 /// Builds the query that inserts or overwrites lines. It changes nothing else, such as the room or its deliveries.

@@ -1,24 +1,24 @@
 //! Rooms.
 
 use super::fragments::{IN_ROOM, ROOMS_OF_PERSON, ROOMS_WITH_SEAT};
-use super::room_commit::{RoomRevision, void_summaries, write_lines};
+use super::room_commit::{RoomRevision, append_at_once, void_summaries, write_lines};
 use super::summaries::VOID_OF_ROOM;
-use super::{deliveries, room_appends, room_lines, talk_lists};
+use super::{chat_to_room, deliveries, room_lines};
 use crate::database::Database;
 use crate::error::SqlResult;
-use crate::parameter::{AsJson, each};
+use crate::parameter::each;
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
+use crate::translate::DatabaseKind;
 use crate::{ColumnReader, DecodeRow};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::talk::{ChatMark, ON_THE_BUS, SeatNumber, Talk, TalkLine, TalkMember};
-use parlor_model::{ConversationId, MessageId, Slug};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
+use parlor_model::{ConversationId, MessageId, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::page::{Cursor, Page};
-use parlor_ports::room_store::{PIECE_LINES, RoomAppend, RoomCommit, RoomStore, TalkLineFilter};
-use parlor_ports::talks::TalkSelection;
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomStore, TalkLineFilter};
+use parlor_ports::session_edits::SessionState;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -26,11 +26,13 @@ use uuid::Uuid;
 pub(super) const COLUMNS: &str =
     "r.id, r.world, r.owner, r.revision, r.created_at, r.updated_at, r.state,
     (SELECT {jsonb_agg(member ORDER BY seat)|'[' || group_concat(member, ',' ORDER BY seat) || ']'}
-     FROM room_members WHERE {room_id = r.id|room = r.seq}), r.address, r.username, r.ended_at";
+     FROM room_members WHERE {room_id = r.id|room = r.seq})";
 
 impl DecodeRow for Talk {
     fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         Ok(Self {
+            kind: TalkKind::Room,
+            chat_details: None,
             id: DecodeRow::decode(row)?,
             world: DecodeRow::decode(row)?,
             owner: DecodeRow::decode(row)?,
@@ -39,35 +41,15 @@ impl DecodeRow for Talk {
             updated_at: DecodeRow::decode(row)?,
             state: DecodeRow::decode(row)?,
             members: DecodeRow::decode(row)?,
-            chat: decode_mark(row)?,
         })
     }
-}
-
-fn decode_mark(row: &mut dyn ColumnReader) -> SqlResult<Option<Box<ChatMark>>> {
-    let (address, username, ended_at): (Option<Slug>, Option<String>, _) = DecodeRow::decode(row)?;
-
-    Ok(address.zip(username).map(|(address, username)| {
-        Box::new(ChatMark {
-            address,
-            username,
-            ended_at,
-        })
-    }))
 }
 
 statements! {
     pub(crate) MARK_USED = "UPDATE rooms SET used_at = $2 WHERE id = $1";
     ONE = "SELECT", COLUMNS, "FROM rooms r WHERE r.id = $1";
-    SEVERAL = "SELECT", COLUMNS, "FROM rooms r WHERE r.id = ANY ($1)";
-    /// A unary `+` keeps SQLite from using an index on that column.
-    WITH_TURNS = "SELECT id, turn_host FROM rooms r WHERE turn_host IS NOT NULL
-        AND {|+}world IN (SELECT value FROM {jsonb_array_elements_text|json_each}($1))
-        AND (turn_host = $2 OR NOT EXISTS (SELECT 1 FROM room_hosts WHERE id = r.turn_host AND alive_until >= $3))";
-    WAITING_FOR_MIND = "SELECT id FROM rooms WHERE world IN (SELECT value FROM {jsonb_array_elements_text|json_each}($1))
-        AND EXISTS (SELECT 1 FROM {jsonb_array_elements|json_each}(state -> 'turns') WHERE value ->> 'host' = $2)";
     OF_PERSON = "SELECT", COLUMNS, "FROM rooms r WHERE", ROOMS_WITH_SEAT,
-        "AND r.character IS NULL ORDER BY r.updated_at DESC, {r.id|r.seq DESC} LIMIT $2";
+        "ORDER BY r.updated_at DESC, {r.id|r.seq DESC} LIMIT $2";
     WITHOUT_SEAT = "SELECT id FROM rooms WHERE {id|seq} IN (SELECT {room_id|room} FROM room_members
             WHERE account = $1 AND member ->> 'standing' NOT IN ('seated', 'away'))
         ORDER BY created_at DESC, {id|seq DESC}";
@@ -84,9 +66,6 @@ statements! {
     /// Locks in id order, like every transaction that changes several rooms.
     LOCK_OF_PERSON = "SELECT 1 FROM rooms r WHERE", ROOMS_OF_PERSON, "ORDER BY id FOR NO KEY UPDATE";
     DELETE = "DELETE FROM rooms WHERE id = $1";
-    /// The events of a chat contain what was said. That includes those that wait in a paused world, and dead letters.
-    DELETE_EVENTS = "DELETE FROM outbox WHERE {conversation_id|conversation} = $1";
-    DELETE_DEAD_LETTERS = "DELETE FROM dead_letters WHERE {sendable #>> '{attributes,subject}' = $1::text|conversation = $1}";
     DROP_MEMBER = "DELETE FROM room_members WHERE", IN_ROOM, "AND seat = $2";
     /// Without `json()`, SQLite would store the subquery's array as a string.
     ADD_TO_AUDIENCE = "UPDATE room_lines SET line = jsonb_set(line, '{audience}',
@@ -114,6 +93,12 @@ impl RoomStore for dyn Database {
     ) -> PortResult<bool> {
         const DOING: &str = "store a room";
         let voids = void_summaries(room.id, lines);
+        let only_appends = room.revision > 1 && voids.is_empty();
+        if self.kind() == DatabaseKind::Postgres && only_appends {
+            return self
+                .changed_any_row(DOING, append_at_once(room, members, lines))
+                .await;
+        }
         let revision = RoomRevision::new(room, members.iter().copied(), lines);
         self.transaction(DOING, move |tx| async move {
             if !revision.write(&tx).await {
@@ -135,8 +120,12 @@ impl RoomStore for dyn Database {
         .await
     }
 
-    async fn append_to_rooms(&self, appends: &[RoomAppend]) -> PortResult<Vec<bool>> {
-        room_appends::append(self, appends).await
+    async fn chat_to_room(&self, room: &Talk, seen: SessionState) -> PortResult<bool> {
+        let room = room.clone();
+        self.transaction("make a room of a chat", move |tx| async move {
+            chat_to_room::convert(&tx, &room, seen).await
+        })
+        .await
     }
 
     async fn import_room(&self, import: RoomCommit) -> PortResult<bool> {
@@ -161,41 +150,6 @@ impl RoomStore for dyn Database {
     async fn room(&self, id: ConversationId) -> PortResult<Option<Talk>> {
         let find = query!(ONE, id);
         self.row("read a room", find).await
-    }
-
-    async fn rooms(&self, ids: &[ConversationId]) -> PortResult<Vec<Talk>> {
-        self.rows("read rooms", query!(SEVERAL, each(ids))).await
-    }
-
-    async fn talks(
-        &self,
-        person: Uuid,
-        selection: &TalkSelection,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<Talk>> {
-        talk_lists::page(self, person, selection, after, limit).await
-    }
-
-    async fn last_lines(&self, talks: &[Talk], person: Uuid) -> PortResult<Vec<Option<TalkLine>>> {
-        talk_lists::last_lines(self, talks, person).await
-    }
-
-    async fn rooms_with_turns(
-        &self,
-        worlds: &[Slug],
-        host: Uuid,
-        expired_before: DateTime<Utc>,
-    ) -> PortResult<Vec<(ConversationId, Uuid)>> {
-        let list = query!(WITH_TURNS, AsJson(worlds), host, expired_before);
-
-        self.rows("look for turns that nobody takes", list).await
-    }
-
-    async fn rooms_waiting_for_mind(&self, worlds: &[Slug]) -> PortResult<Vec<ConversationId>> {
-        let list = query!(WAITING_FOR_MIND, AsJson(worlds), ON_THE_BUS.to_string()).slow();
-
-        self.rows("look for turns that wait for mind", list).await
     }
 
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Talk>> {
@@ -304,9 +258,7 @@ pub(super) async fn delete(tx: &SqlTransaction, room: ConversationId) {
     if tx.run(query!(LOCK, room)).await > 0 {
         tx.run(query!(VOID_OF_ROOM, room).slow()).await;
         deliveries::announce_deletion(tx, &[room]).await;
-        for statement in [&DELETE_EVENTS, &DELETE_DEAD_LETTERS, &DELETE] {
-            tx.run(query!(*statement, room).slow().erasing()).await;
-        }
+        tx.run(query!(DELETE, room).slow().erasing()).await;
     }
 }
 

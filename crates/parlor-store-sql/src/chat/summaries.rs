@@ -22,6 +22,8 @@ statements! {
     pub(super) VOID_OF_ACQUAINTANCE = VOID, "(VALUES ($1, $2, $3))";
     /// The summary that the character $4 of the world $3 has of the person $1, if it covers the time $2.
     pub(super) VOID_OF_ANSWERS = VOID_IF_COVERED, "(VALUES ($1, $3, $4))";
+    pub(super) VOID_OF_CHATS = VOID, "(SELECT owner, world, character FROM sessions WHERE id = ANY ($1) AND lines > 0)";
+    pub(super) VOID_OF_CHAT_LINE = VOID_IF_COVERED, "(SELECT owner, world, character FROM sessions WHERE id = $1)";
     /// The summaries that the characters of the room $1 have of the person $3.
     pub(super) VOID_OF_ROOM_LINE = VOID_IF_COVERED, "(SELECT $3,", ROOM_CHARACTERS, "WHERE r.id = $1)";
     /// The summaries that the characters of the room $1 have of everybody who said or caused a line there.

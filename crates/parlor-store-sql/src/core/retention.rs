@@ -21,13 +21,15 @@ const IS_MEMBER: &str = "EXISTS (SELECT 1 FROM room_members AS m
     WHERE {m.room_id = rooms.id|m.room = rooms.seq} AND m.account = $1)";
 const KEEP_LATER_USE: &str =
     "ON CONFLICT (owner, world) DO UPDATE SET used_at = greatest(u.used_at, excluded.used_at)";
-const IS_UNUSED: &str = "updated_at < $1 AND used_at < $1";
+const IS_IDLE_CHAT: &str = "status = 'CLOSED' AND updated_at < $1 AND used_at < $1";
+const IS_IDLE_ROOM: &str = "updated_at < $1 AND used_at < $1";
 /// The person `n.owner` has used nothing in `n.world` from $1 on.
 const IS_IDLE_PERSON: &str = "NOT EXISTS (SELECT 1 FROM person_uses AS u
     WHERE u.owner = n.owner AND u.world = n.world AND u.used_at >= $1)";
-/// The person `n.owner` has no seat or line in `n.world`.
+/// The person `n.owner` has no chat, seat or line in `n.world`.
 const HAS_NO_TALK: &str = "
-    NOT EXISTS (SELECT 1 FROM room_members AS m JOIN rooms AS r ON {r.id = m.room_id|r.seq = m.room}
+    NOT EXISTS (SELECT 1 FROM sessions AS s WHERE s.owner = n.owner AND s.world = n.world)
+    AND NOT EXISTS (SELECT 1 FROM room_members AS m JOIN rooms AS r ON {r.id = m.room_id|r.seq = m.room}
         WHERE m.account = n.owner AND r.world = n.world)
     AND NOT EXISTS (SELECT 1 FROM room_lines AS l JOIN rooms AS r ON {r.id = l.room_id|r.seq = l.room}
         WHERE l.account = n.owner AND r.world = n.world)";
@@ -44,19 +46,22 @@ statements! {
     REPLACE_STATE = "INSERT INTO retention_state AS s (id, revision, trusted_at, state) VALUES (1, $1 + 1, $2, $3)
         ON CONFLICT (id) DO UPDATE SET revision = $1 + 1, trusted_at = $2, state = $3 WHERE s.revision = $1";
 
+    USE_CHAT = "UPDATE sessions SET used_at = greatest(used_at,", TIME_OF_USE, ") WHERE id = $2 AND owner = $1";
     USE_ROOM = "UPDATE rooms SET used_at = greatest(used_at,", TIME_OF_USE, ") WHERE id = $2 AND", IS_MEMBER;
     /// The lock keeps the account from being deleted before the row is inserted.
     USE_WORLD_OF_TALK = "INSERT INTO person_uses AS u (owner, world, used_at)
         SELECT a.id, t.world,", TIME_OF_USE, "FROM accounts AS a, (
-            SELECT world FROM rooms WHERE id = $2 AND", IS_MEMBER, ") AS t
+            SELECT world FROM sessions WHERE id = $2 AND owner = $1
+            UNION SELECT world FROM rooms WHERE id = $2 AND", IS_MEMBER, ") AS t
         WHERE a.id = $1 FOR KEY SHARE OF a", KEEP_LATER_USE;
     USE_WORLD = "INSERT INTO person_uses AS u (owner, world, used_at)
         SELECT id, $2,", TIME_OF_USE, "FROM accounts WHERE id = $1 FOR KEY SHARE", KEEP_LATER_USE;
     USE_GUEST = "UPDATE guests SET seen_at = greatest(seen_at, $2) WHERE account = $1";
 
-    IDLE_CHATS = "SELECT id, owner FROM rooms WHERE", IS_UNUSED, "AND ended_at IS NOT NULL AND id > $2 ORDER BY id LIMIT $3";
-    IDLE_ROOMS = "SELECT id, owner FROM rooms WHERE", IS_UNUSED, "AND character IS NULL AND id > $2 ORDER BY id LIMIT $3";
-    IS_IDLE = "SELECT EXISTS (SELECT 1 FROM rooms WHERE id = $2 AND", IS_UNUSED, "AND (character IS NULL OR ended_at IS NOT NULL))";
+    IDLE_CHATS = "SELECT id, owner FROM sessions WHERE", IS_IDLE_CHAT, "AND id > $2 ORDER BY id LIMIT $3";
+    IDLE_ROOMS = "SELECT id, owner FROM rooms WHERE", IS_IDLE_ROOM, "AND id > $2 ORDER BY id LIMIT $3";
+    IS_IDLE = "SELECT EXISTS (SELECT 1 FROM sessions WHERE id = $2 AND", IS_IDLE_CHAT, ")
+        OR EXISTS (SELECT 1 FROM rooms WHERE id = $2 AND", IS_IDLE_ROOM, ")";
     COUNT_IDLE_MARKS = "SELECT count(*) FROM notebook_marks AS n WHERE n.at < $1 AND", IS_IDLE_PERSON;
     ROOM_HOSTS = "SELECT id FROM room_hosts WHERE alive_until >= $1";
     EXPIRE_MARKS = "DELETE FROM notebook_marks WHERE (owner, world, character, key) IN (
@@ -139,7 +144,9 @@ impl RetentionStore for dyn Database {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let queries = match thing {
+            // The talk is either a chat or a room, so only one of the first two finds a row.
             UsedThing::Talk(talk) => vec![
+                query!(USE_CHAT, account, talk, now),
                 query!(USE_ROOM, account, talk, now),
                 query!(USE_WORLD_OF_TALK, account, talk, now),
             ],

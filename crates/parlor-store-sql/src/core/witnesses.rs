@@ -20,7 +20,8 @@ statements! {
         AND created_at >= (SELECT messages_since FROM conversations WHERE id = $1)
         AND created_at <= (SELECT messages_until FROM conversations WHERE id = $1)"
         => sqlite: "SELECT id, audience FROM messages WHERE conversation = (SELECT seq FROM conversations WHERE id = $1)";
-    TALKS = "SELECT id, updated_at FROM rooms WHERE world = $1 AND lines > 0 ORDER BY 2 DESC LIMIT $2";
+    TALKS = "SELECT id, updated_at FROM sessions WHERE world = $1 AND lines > 0
+        UNION ALL SELECT id, updated_at FROM rooms WHERE world = $1 ORDER BY 2 DESC LIMIT $2";
     NOTE = "INSERT INTO private_searches (at, searcher, world) VALUES ($1, $2, $3)";
     SEARCHES = "SELECT at, searcher, world FROM private_searches ORDER BY {at|rowid} DESC LIMIT $1";
 }

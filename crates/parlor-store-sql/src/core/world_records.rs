@@ -29,7 +29,8 @@ statements! {
 
     /// Each branch gives a row for one thing that a person has in a world. A row of zeros only counts the person.
     OF_WORLDS = "SELECT world, count(DISTINCT owner), sum(talks), sum(saves), sum(characters) FROM (
-        SELECT world, owner, 1 AS talks, 0 AS saves, 0 AS characters FROM rooms
+        SELECT world, owner, 1 AS talks, 0 AS saves, 0 AS characters FROM sessions
+        UNION ALL SELECT world, owner, 1, 0, 0 FROM rooms
         UNION ALL SELECT r.world, m.account, 0, 0, 0 FROM", MEMBERS, "WHERE m.account IS NOT NULL
         UNION ALL SELECT world, owner, 0, 1, 0 FROM saves
         UNION ALL SELECT world, owner, 0, 0, 1 FROM catalogue
@@ -38,7 +39,8 @@ statements! {
         UNION ALL SELECT world, owner, 0, 0, 0 FROM playthroughs
         UNION ALL SELECT {world|(SELECT name FROM worlds WHERE id = world)}, owner, 0, 0, 0 FROM households) AS things GROUP BY world";
     OF_CHARACTERS = "SELECT slug, count(DISTINCT owner), sum(talks) FROM (
-        SELECT m.member -> 'character' ->> 'slug' AS slug, r.owner, 1 AS talks FROM", MEMBERS,
+        SELECT character AS slug, owner, 1 AS talks FROM sessions WHERE world = $1
+        UNION ALL SELECT m.member -> 'character' ->> 'slug', r.owner, 1 FROM", MEMBERS,
             "WHERE r.world = $1 AND m.member -> 'character' ->> 'slug' IS NOT NULL
         UNION ALL SELECT character, owner, 0 FROM memories WHERE world = $1
         UNION ALL SELECT character, owner, 0 FROM notebook_marks WHERE world = $1
@@ -47,14 +49,17 @@ statements! {
     /// Counts the players who know a fact. $2 is a `LIKE` pattern for the fact's id. The conditions with `telling`
     /// repeat those of the partial indexes, so that the indexes can be used.
     KNOWING = r#"SELECT count(*) FROM (
-        SELECT m.account FROM room_lines l {|INDEXED BY room_lines_of_cases} CROSS JOIN rooms r CROSS JOIN room_members m
+        SELECT s.owner FROM session_lines l {|INDEXED BY session_lines_of_cases} CROSS JOIN sessions s
+            WHERE {l.session_id = s.id|l.session = s.seq} AND s.world = $1 AND l.changes ->> 'plot' LIKE $2
+            AND (l.changes ->> 'plot' LIKE '%"telling"%' OR l.changes ->> 'plot' LIKE '%"accusation"%')
+        UNION SELECT m.account FROM room_lines l {|INDEXED BY room_lines_of_cases} CROSS JOIN rooms r CROSS JOIN room_members m
             WHERE l.{room_id|room} = r.{id|seq} AND m.{room_id|room} = r.{id|seq} AND r.world = $1 AND m.account IS NOT NULL
             AND l.line -> 'changes' ->> 'plot' LIKE $2
             AND (l.line -> 'changes' ->> 'plot' LIKE '%"telling"%' OR l.line -> 'changes' ->> 'plot' LIKE '%"accusation"%')
             AND {l.line -> 'audience' @> to_jsonb(m.seat)|m.seat IN (SELECT value FROM json_each(l.line -> 'audience'))}
         UNION SELECT owner FROM playthroughs WHERE world = $1 AND state::text LIKE $2
         UNION SELECT owner FROM saves WHERE world = $1 AND content LIKE $2) AS players"#;
-    PEOPLE = "SELECT (SELECT count(*) FROM accounts), (SELECT count(*) FROM rooms)";
+    PEOPLE = "SELECT (SELECT count(*) FROM accounts), (SELECT count(*) FROM sessions) + (SELECT count(*) FROM rooms)";
 }
 
 #[async_trait]

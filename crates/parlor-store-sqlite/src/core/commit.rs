@@ -589,7 +589,7 @@ fn insert_outbox_row(
         envelope.recipient,
         envelope.time,
         envelope.traceparent.to_string(),
-        parlor_store_sql::event_number(&envelope.body),
+        codec::body_kind(&envelope.body),
         sending.data,
     ])?;
     Ok(())

@@ -50,7 +50,7 @@ pub(crate) const COUNT_ALL: &str = "WITH
          WHERE world = (SELECT id FROM here) LIMIT ?2 + (SELECT n FROM feeds))";
 /// Worlds that have a numeric id are in `worlds`; the other tables refer to a world by name.
 const WORLDS: &str = "SELECT name FROM worlds UNION SELECT world FROM catalogue_versions
-     UNION SELECT world FROM directory_versions UNION SELECT world FROM rooms ORDER BY 1";
+     UNION SELECT world FROM directory_versions UNION SELECT world FROM sessions ORDER BY 1";
 
 #[async_trait]
 impl Inspection for SqliteStore {

@@ -238,7 +238,7 @@ fn store_dead_letter(
         envelope.map(|envelope| envelope.recipient.as_str()),
         envelope.map(|envelope| envelope.time),
         envelope.map(|envelope| envelope.traceparent.to_string()),
-        envelope.map(|envelope| parlor_store_sql::event_number(&envelope.body)),
+        envelope.map(|envelope| codec::body_kind(&envelope.body)),
         sending.map(|sending| sending.data.as_str()),
     ];
     tx.run(INSERT_LETTER, values)?;

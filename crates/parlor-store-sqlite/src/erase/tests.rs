@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::{SqliteOptions, SqliteStore};
-use parlor_model::{ConversationId, Dice, ManualClock, SystemClock};
-use parlor_ports::room_store::RoomStore;
+use parlor_model::{Dice, ManualClock, SystemClock};
+use parlor_ports::sessions::Sessions;
 use parlor_ports::store::StoreAdmin;
 use std::sync::Arc;
 use tempfile::TempDir;
@@ -68,21 +68,16 @@ impl Book {
     async fn fill(&self, seed: u64) {
         let fill = move |tx: &mut crate::writer::Tx<'_>| {
             let mut dice = Dice::new(seed, Uuid::nil()).roll("fill");
-            let mut account = tx.conn.prepare(
-                "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at) \
-                 VALUES (?1, hex(?1), hex(?1), '', 0, 0, '', 0)",
-            )?;
-            let mut chat = tx.conn.prepare(
-                "INSERT INTO rooms (seq, id, world, owner, revision, created_at, updated_at, state, character, \
-                 address, username) VALUES (?1, ?2, 'w', ?2, 1, 0, 0, '{}', 'c', 'c', ?3)",
+            let mut session = tx.conn.prepare(
+                "INSERT INTO sessions (seq, id, world, character, owner, username, status, lines, created_at, \
+                 updated_at, lease_until) VALUES (?1, ?2, 'w', 'c', ?2, ?3, 0, 0, 0, 0, 0)",
             )?;
             for person in 0..PEOPLE {
-                account.execute(params![owner(person)])?;
-                chat.execute(params![person as i64, owner(person), name(person)])?;
+                session.execute(params![person as i64, owner(person), name(person)])?;
             }
             let mut line = tx.conn.prepare(
-                "INSERT INTO room_lines (room, ord, id, audience, is_gossip, line) \
-                 VALUES (?1, ?2, randomblob(16), ' 1 2 ', 0, json_object('text', ?3))",
+                "INSERT INTO session_lines (session, ord, id, role, fallback, at, text) \
+                 VALUES (?1, ?2, randomblob(16), 1, 0, 0, ?3)",
             )?;
             for n in 0..LINES {
                 let person = dice.below(PEOPLE);
@@ -95,12 +90,8 @@ impl Book {
     }
 
     async fn delete(&self, person: usize) {
-        let chat = ConversationId(owner(person));
-        assert_eq!(
-            self.store.room_revisions(&[chat]).await,
-            Ok(vec![(chat, 1)])
-        );
-        self.store.delete_room(chat).await.unwrap();
+        let gone = self.store.delete_sessions_of(owner(person)).await.unwrap();
+        assert_eq!(gone.len(), 1);
     }
 
     fn has(&self, word: &str) -> bool {
@@ -160,10 +151,10 @@ async fn only_the_deleted_peoples_data_is_erased_from_the_files() {
     writing.abort();
 
     assert_eq!(book.verdict().await, "ok");
-    let whole = "SELECT count(*) FROM rooms AS r JOIN room_lines AS l ON l.room = r.seq
-                 WHERE l.line ->> 'text' LIKE r.username || ' blah%'";
+    let whole = "SELECT count(*) FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq
+                 WHERE l.text LIKE s.username || ' blah%'";
     let whole = book.count(whole).await;
-    let all = book.count("SELECT count(*) FROM room_lines").await;
+    let all = book.count("SELECT count(*) FROM session_lines").await;
     assert_eq!(whole, all);
     assert!(all > LINES as i64 / 3);
     book.store.close().await;

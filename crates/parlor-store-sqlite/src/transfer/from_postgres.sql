@@ -74,9 +74,15 @@ CREATE TEMP VIEW from_api_keys AS SELECT replace(names(worlds), char(10), ' ') A
 CREATE TEMP VIEW from_ended_grants AS SELECT NULL AS seq, * FROM dump.ended_grants ORDER BY as_integer(ended_at);
 CREATE TEMP VIEW from_guests AS SELECT json_names(names(lines)) AS lines, * FROM dump.guests;
 
+CREATE TEMP VIEW from_sessions AS SELECT place AS seq, code(status, 'status') AS status, * FROM dump.sessions;
+
+CREATE TEMP VIEW from_session_lines AS
+SELECT s.seq AS session, line_order AS ord, code(role, 'role') AS role, l.created_at AS at, content AS text, l.*
+FROM dump.session_lines AS l JOIN main.sessions AS s ON s.id = as_blob(session_id);
+
 CREATE TEMP VIEW from_webhook_deliveries AS SELECT session_id AS session, line_order AS ord, * FROM dump.webhook_deliveries;
 
-CREATE TEMP VIEW from_rooms AS SELECT place AS seq, * FROM dump.rooms;
+CREATE TEMP VIEW from_rooms AS SELECT NULL AS seq, * FROM dump.rooms ORDER BY as_integer(created_at);
 
 CREATE TEMP VIEW from_room_members AS
 SELECT r.seq AS room, m.* FROM dump.room_members AS m JOIN main.rooms AS r ON r.id = as_blob(room_id);

@@ -75,8 +75,12 @@ CREATE TEMP VIEW postgres_ended_grants AS SELECT 1 AS xact, * FROM ended_grants;
 CREATE TEMP VIEW postgres_guests AS
 SELECT ifnull((SELECT group_concat(value, char(10)) FROM json_each(g.lines)), '') AS lines, * FROM guests AS g;
 
-CREATE TEMP VIEW postgres_rooms AS
-SELECT seq AS place, iif(character IS NULL, NULL, character_id(world, character)) AS character_id, * FROM rooms;
+CREATE TEMP VIEW postgres_sessions AS
+SELECT seq AS place, character_id(world, character) AS character_id, word(status, 'status') AS status, * FROM sessions;
+
+CREATE TEMP VIEW postgres_session_lines AS
+SELECT s.id AS session_id, ord AS line_order, word(role, 'role') AS role, at AS created_at, text AS content, l.*
+FROM session_lines AS l JOIN sessions AS s ON s.seq = l.session;
 
 CREATE TEMP VIEW postgres_webhook_deliveries AS SELECT session AS session_id, ord AS line_order, * FROM webhook_deliveries;
 

@@ -1,9 +1,8 @@
 //! Creates a branch: a member's own room with copies of the lines that they heard.
 
 use super::local::LocalRoom;
-use super::{RoomHost, rules_for};
+use super::{RoomHost, rules};
 use crate::talk::quota::BRANCH_BYTES_MAX;
-use crate::talk::title::is_titled_by_a_line;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
 use parlor_model::talks::talk::{MemberStanding, SeatNumber, Talk, TalkLine, TalkState};
@@ -11,7 +10,6 @@ use parlor_model::{ConversationId, LineChanges, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_services::talk::error::TalkError;
-use std::sync::Arc;
 use uuid::Uuid;
 
 /// A person's own room with the same characters as another.
@@ -31,36 +29,20 @@ impl RoomHost {
     /// The branch is committed under the revision of its source. It therefore contains nothing that was taken back
     /// meanwhile, and a concurrent attempt to take something back is retried and then finds the branch.
     pub(super) async fn branch(
-        self: &Arc<Self>,
+        &self,
         local: &LocalRoom,
         seen: &Talk,
-        mut new: NewBranch,
+        new: NewBranch,
     ) -> Result<Option<ConversationId>, TalkError> {
-        let locked = local.lock(self).await;
+        let locked = local.lock().await;
         locked.refresh().await?;
         let mut source = Talk::clone(&*local.room()?);
         if !has_same_past(&source, seen) {
             return Ok(None);
         }
 
-        // A chat has no gaps in its orders, and no title from a line that it lacks: deleting that line would never
-        // find this copy.
-        let mut is_untitled = false;
-        if source.is_chat() {
-            let through = new.lines.last().map_or(0, |line| line.order);
-            is_untitled = is_titled_by_a_line(&**self.store(), &source, through).await?;
-
-            for (order, line) in (1..).zip(&mut new.lines) {
-                line.order = order;
-            }
-        }
-
-        let mut room = self.branch_of(&source, &new)?;
-        if is_untitled {
-            room.state.title.clear();
-        }
         let branch = RoomCommit {
-            room,
+            room: self.branch_of(&source, &new)?,
             lines: new.lines,
         };
         // The source is committed unchanged, only so that the commit fails if its revision has moved on.
@@ -70,14 +52,7 @@ impl RoomHost {
             lines: Vec::new(),
         };
         let is_made = self.store().commit_rooms(vec![source, branch]).await?;
-        if !is_made {
-            return Ok(None);
-        }
-
-        locked.refresh().await?;
-        self.start_speaking(&self.local_room(new.id).await?);
-
-        Ok(Some(new.id))
+        Ok(is_made.then_some(new.id))
     }
 
     /// The lines that a seat heard up to the order `through`, and their size. Reading stops once they are too large for
@@ -157,10 +132,6 @@ impl RoomHost {
             },
             ..source.clone()
         };
-        if let Some(chat) = &mut room.chat {
-            chat.ended_at = Some(room.created_at);
-        }
-
         // A branch is a private copy, whatever was shared in its source.
         room.share_story(false);
 
@@ -170,7 +141,7 @@ impl RoomHost {
         // A branch that ends with its owner's line gets its own answer to that line.
         if last.seat == seat {
             let runtime = self.runtime_for(source)?;
-            rules_for(&runtime, source)?.answer_again(&mut room, last, self.id);
+            rules(&runtime)?.answer_again(&mut room, last, self.id);
         }
         Ok(room)
     }

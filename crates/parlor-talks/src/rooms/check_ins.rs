@@ -23,6 +23,11 @@ impl RoomService {
             return Ok(true);
         }
 
+        // The watcher only tracks pauses for the worlds of rooms that this process already holds.
+        if host.store().is_paused(&acquaintance.world).await? {
+            host.paused.lock().insert(acquaintance.world.clone());
+        }
+
         let planned = host
             .change_afresh(room, |room| {
                 let (character, person) = RoomRules::seats_for_check_in(

@@ -2,7 +2,8 @@
 //! person would have heard in the meantime.
 
 use super::RoomHost;
-use super::local::{CHANGE_TRIES_MAX, LocalRoom, LockedRoom, too_many_changes};
+use super::local::{LocalRoom, LockedRoom};
+use crate::talk::commands::{CHANGE_TRIES_MAX, too_many_changes};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{SeatNumber, Talk};
 use parlor_services::talk::connection::TalkSlot;
@@ -13,10 +14,10 @@ impl RoomHost {
     /// Handles the proof that a connection is still open, by sending it the lines that were withheld from it, if any.
     pub(super) async fn confirm(self: &Arc<Self>, slot: TalkSlot) -> Result<(), TalkError> {
         let local = self.local_room(slot.talk).await?;
-        let locked = local.lock(self).await;
+        let locked = local.lock().await;
         let withheld_after = self
             .hub
-            .with(slot.talk, |listeners| listeners.withheld_after(slot));
+            .with(slot.talk, |open| open.listeners.withheld_after(slot));
         let Some(withheld_after) = withheld_after.flatten() else {
             return Ok(());
         };
@@ -30,7 +31,7 @@ impl RoomHost {
             .map(|line| Arc::new(room.named(line)))
             .collect();
         self.hub
-            .with(slot.talk, |listeners| listeners.release(slot, room, &lines));
+            .with(slot.talk, |open| open.listeners.release(slot, room, &lines));
         self.start_speaking(&local);
         Ok(())
     }
@@ -47,7 +48,7 @@ impl RoomHost {
         locked.refresh().await?;
 
         let come_back = |room: &mut Talk| {
-            self.note_connections(room);
+            local.note_connections(room, self.id);
             RoomRules::rejoin_turns(room, seat, self.id);
         };
         // Only a round that finds no lapse returns, so the round after a successful one confirms it.

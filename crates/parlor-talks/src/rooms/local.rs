@@ -1,69 +1,64 @@
 //! A room as one process holds it: its latest state, and the only way to change it.
 
-use super::RoomHost;
-use super::requests::{claim_new_turns, request_turn};
-use crate::talk::announcement::Announcement;
+use super::source::RoomHub;
+use crate::talk::commands::{CHANGE_TRIES_MAX, too_many_changes};
+use crate::talk::hub::NewListener;
+use crate::talk::parts::TalkParts;
 use crate::talk::values::{moves_values, rules_of};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::{ConversationId, MessageId, SpeakerRole};
-use parlor_ports::backoff::Backoff;
-use parlor_ports::room_store::{RoomAppend, RoomCommit, TalkLineFilter};
-use parlor_ports::{PortError, PortResult};
-use parlor_runtime::retry::wait_to_retry;
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
+use parlor_model::{ConversationId, MessageId};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::{RoomCommit, TalkLineFilter};
+use parlor_ports::store::TalkRecords;
+use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;
-use parlor_services::talk::turn::AddedLine;
-use parlor_workers::step::root_span::RootSpan;
+use parlor_services::worlds::Worlds;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
-use tokio::sync::{Mutex, MutexGuard, watch};
-use tokio::time::Instant;
+use tokio::sync::{Mutex, MutexGuard, mpsc, watch};
+use uuid::Uuid;
 
 /// How many of other processes' lines are read per query.
 const READ_AT_ONCE: u32 = 200;
-/// How long a change is tried while the store is unavailable, or other changes keep coming first.
-pub(super) const CHANGE_TIME_MAX: Duration = Duration::from_secs(3);
-/// Maximum number of attempts at a change that has to read lines again for each.
-pub(super) const CHANGE_TRIES_MAX: usize = 16;
 
-pub(super) fn too_many_changes() -> TalkError {
-    PortError::retryable("a talk can't be changed", "too many changes at once").into()
-}
-
-pub(crate) struct LocalRoom {
+pub(super) struct LocalRoom {
     pub(super) id: ConversationId,
+    /// This process.
+    host: Uuid,
+    store: Arc<dyn TalkRecords>,
+    worlds: Worlds,
     /// The room's latest known state; `None` once the room is deleted.
     room: watch::Sender<Option<Arc<Talk>>>,
-    /// True while the store may have a later revision that nobody will announce.
-    is_stale: AtomicBool,
     /// Held from reading the room until all local listeners are notified of the change, so that they get lines in
     /// order.
     changing: Mutex<()>,
+    hub: Arc<RoomHub>,
     /// Held by the task that takes the characters' turns.
-    pub(crate) speaking: Arc<Mutex<()>>,
+    pub(super) speaking: Arc<Mutex<()>>,
 }
 
 /// The right to change a room in this process.
-pub(crate) struct LockedRoom<'a> {
-    host: &'a RoomHost,
+pub(super) struct LockedRoom<'a> {
     local: &'a LocalRoom,
     _changing: MutexGuard<'a, ()>,
 }
 
 impl LocalRoom {
-    pub(super) fn new(room: Arc<Talk>) -> Self {
+    pub(super) fn new(parts: &TalkParts, hub: Arc<RoomHub>, room: Talk, host: Uuid) -> Self {
         Self {
             id: room.id,
-            room: watch::Sender::new(Some(room)),
-            is_stale: AtomicBool::new(false),
+            host,
+            store: parts.store().clone(),
+            worlds: parts.worlds().clone(),
+            room: watch::Sender::new(Some(Arc::new(room))),
             changing: Mutex::default(),
+            hub,
             speaking: Arc::default(),
         }
     }
 
     /// The room as this process knows it.
-    pub(crate) fn room(&self) -> Result<Arc<Talk>, TalkError> {
+    pub(super) fn room(&self) -> Result<Arc<Talk>, TalkError> {
         self.room.borrow().clone().ok_or(TalkError::UnknownRoom)
     }
 
@@ -71,210 +66,108 @@ impl LocalRoom {
         self.room.subscribe()
     }
 
-    pub(super) fn is_stale(&self) -> bool {
-        self.is_stale.load(Ordering::Relaxed)
-    }
-
-    pub(super) fn mark_stale(&self) {
-        self.is_stale.store(true, Ordering::Relaxed);
-    }
-
-    pub(crate) async fn lock<'a>(&'a self, host: &'a RoomHost) -> LockedRoom<'a> {
+    pub(super) async fn lock(&self) -> LockedRoom<'_> {
         LockedRoom {
-            host,
             local: self,
             _changing: self.changing.lock().await,
         }
     }
 
-    pub(super) fn try_lock<'a>(&'a self, host: &'a RoomHost) -> Option<LockedRoom<'a>> {
-        Some(LockedRoom {
-            host,
-            local: self,
-            _changing: self.changing.try_lock().ok()?,
-        })
+    /// Whether anybody is connected here. The hub has an entry for a room only while that is so.
+    pub(super) fn has_listeners(&self) -> bool {
+        self.hub.with(self.id, |_| ()).is_some()
+    }
+
+    /// Records in the room which members are connected to `host`, based on the local listeners.
+    pub(super) fn note_connections(&self, room: &mut Talk, host: Uuid) {
+        self.hub.record_connections(room, host);
+    }
+
+    /// Sends an update to the local connections of these seats.
+    pub(super) fn send(&self, seats: &[SeatNumber], update: &TalkUpdate) {
+        self.hub
+            .with(self.id, |open| open.listeners.tell(seats, update));
     }
 }
 
-/// How one attempt at a change has ended.
-enum ChangeEnd {
-    Done,
-    /// The room already had this line under the new line's id.
-    Duplicate(Box<TalkLine>),
-    Overtaken,
-}
-
 impl LockedRoom<'_> {
+    /// Subscribes a connection to all further changes.
+    pub(super) fn listen(&self, listener: NewListener) -> mpsc::Receiver<TalkUpdate> {
+        self.local
+            .hub
+            .open(self.local.id, || (), |open| open.listeners.add(listener))
+    }
+
     /// Changes the room, stores it with the line that `change` returns, and notifies local listeners. If another
-    /// process commits first, or the store is unavailable for a moment, `change` is called again. Returns the stored
-    /// line if one with the same id already existed.
+    /// process commits first, `change` is called again. Returns the stored line if one with the same id already
+    /// existed.
     pub(super) async fn change(
         &self,
         mut change: impl FnMut(&mut Talk) -> Result<Option<TalkLine>, TalkError> + Send,
     ) -> Result<Option<TalkLine>, TalkError> {
-        let began = Instant::now();
-        let mut backoff = Backoff::default();
+        let store = &self.local.store;
+        for _ in 0..CHANGE_TRIES_MAX {
+            // Apply the change to a copy of the room, together with the rules that follow every change.
+            let before = self.local.room()?;
+            let mut room = Talk::clone(&before);
+            if let Some(world) = self.local.worlds.get(&room.world) {
+                RoomRules::follow_cast(&mut room, &world);
+            }
+            let line = change(&mut room)?;
+            RoomRules::yield_to_newcomers(&mut room, &before);
+            RoomRules::follow_lapses(&mut room, &before, line.as_ref(), self.local.host);
+            if room == *before {
+                return Ok(None);
+            }
 
-        loop {
-            let end = self.try_change(&mut change).await;
-            let has_time = began.elapsed() < CHANGE_TIME_MAX;
+            room.revision += 1;
+            let changed_members: Vec<_> = room
+                .members
+                .iter()
+                .filter(|member| before.member(member.seat) != Some(*member))
+                .collect();
+            if self.commit(&room, &changed_members, line.as_ref()).await? {
+                self.publish(&before, Some(room), Vec::from_iter(line));
+                return Ok(None);
+            }
 
-            match end {
-                Ok(ChangeEnd::Done) => return Ok(None),
-                Ok(ChangeEnd::Duplicate(line)) => return Ok(Some(*line)),
-                Ok(ChangeEnd::Overtaken) if has_time => {}
-                Ok(ChangeEnd::Overtaken) => return Err(too_many_changes()),
-                Err(TalkError::Port(error)) if error.is_retryable() && has_time => {
-                    wait_to_retry("append", &mut backoff).await;
-                }
-                Err(error) => return Err(error),
+            self.refresh().await?;
+            // The commit may have failed because this new line was stored before, for example by an earlier send.
+            if let Some(line) = line.filter(|line| line.changes.is_unedited())
+                && let Some(stored) = store.room_line(room.id, line.id).await?
+            {
+                return Ok(Some(stored));
             }
         }
+        Err(too_many_changes())
     }
 
-    async fn try_change(
+    /// Stores the room's next revision. Returns false if another change came first.
+    async fn commit(
         &self,
-        change: &mut (impl FnMut(&mut Talk) -> Result<Option<TalkLine>, TalkError> + Send),
-    ) -> Result<ChangeEnd, TalkError> {
-        let host = self.host;
-        let before = self.local.room()?;
-        let world = host.parts.worlds().get(&before.world);
-
-        // Apply the change to a copy of the room, together with the rules that follow every change.
-        let mut room = Talk::clone(&before);
-        if let Some(world) = &world {
-            RoomRules::follow_cast(&mut room, world);
-        }
-        let line = change(&mut room)?;
-        RoomRules::yield_to_newcomers(&mut room, &before);
-        RoomRules::follow_lapses(&mut room, &before, line.as_ref(), host.id);
-        claim_new_turns(&mut room, &before, host.id);
-
-        // Only an append can carry the request of a turn. After any other commit, the speaker makes that request.
-        let is_append = room.chat == before.chat
-            && line
-                .as_ref()
-                .is_none_or(|line| line.changes.is_unedited() && !moves_values(room.id, line));
-        let event = world
-            .filter(|_| is_append)
-            .and_then(|world| request_turn(&mut room, line.as_ref(), &world));
-        if event.is_none() && room == *before {
-            return Ok(ChangeEnd::Done);
-        }
-
-        room.revision += 1;
-        let members = room.members.iter();
-        let next = RoomAppend {
-            members: members
-                .filter(|member| before.member(member.seat) != Some(*member))
-                .cloned()
-                .collect(),
-            room: Arc::new(room),
-            line,
-            event,
+        room: &Talk,
+        members: &[&TalkMember],
+        line: Option<&TalkLine>,
+    ) -> Result<bool, TalkError> {
+        let store = &self.local.store;
+        let Some(line) = line.filter(|line| moves_values(room.id, line)) else {
+            let lines = line.map_or(&[][..], std::slice::from_ref);
+            return Ok(store.commit_room(room, members, lines).await?);
         };
 
-        // If this future is dropped or the store's reply is lost, the commit may still succeed.
-        self.local.mark_stale();
-        let span = RootSpan::begin(&host.runner);
-        let is_stored = if is_append {
-            host.batches.append(&host.parts, next.clone()).await?
-        } else {
-            Box::pin(self.commit_alone(&next)).await?
-        };
-
-        if is_stored {
-            self.record(&next, span);
-            self.publish(&before, Some(next.room), Vec::from_iter(next.line));
-            return Ok(ChangeEnd::Done);
-        }
-
-        Box::pin(self.refresh()).await?;
-
-        // The commit may have failed because this new line was stored before, for example by an earlier send.
-        let stored = match next.line.filter(|line| line.changes.is_unedited()) {
-            Some(line) => host.store().room_line(before.id, line.id).await?,
-            None => None,
-        };
-
-        Ok(stored.map_or(ChangeEnd::Overtaken, |line| {
-            ChangeEnd::Duplicate(Box::new(line))
-        }))
-    }
-
-    /// Stores and announces a revision that needs a transaction of its own. Returns false if another change came first.
-    async fn commit_alone(&self, next: &RoomAppend) -> Result<bool, TalkError> {
-        let parts = &self.host.parts;
         let commit = RoomCommit {
-            room: Talk::clone(&next.room),
-            lines: Vec::from_iter(next.line.clone()),
+            room: room.clone(),
+            lines: vec![line.clone()],
         };
-        let rules = rules_of(parts.worlds(), &next.room.world);
-
-        let is_stored = parts
-            .store()
-            .commit_with_values(vec![commit], next.members.clone(), &rules)
-            .await??;
-        if is_stored {
-            let announcement = Announcement {
-                is_known_here: true,
-                ..Announcement::of(&next.room, next.line.as_slice())
-            };
-            parts.announce(announcement).await;
-        }
-
-        Ok(is_stored)
-    }
-
-    /// Logs, counts and traces a new line of a chat.
-    fn record(&self, stored: &RoomAppend, span: RootSpan) {
-        let (room, runner) = (&stored.room, &self.host.runner);
-        let line = stored
-            .line
-            .as_ref()
-            .filter(|line| line.changes.is_unedited());
-        let Some((line, character)) = line.zip(room.partner()) else {
-            return;
-        };
-
-        let what = if line.role == SpeakerRole::Ai {
-            runner.traffic.stored(&room.world, 1);
-            "stored an answer"
-        } else {
-            "stored a line"
-        };
-        runner
-            .activity
-            .session_line(room.id, character, line.role, line.order, what);
-
-        if let Some(event) = stored.event.as_ref().filter(|_| span.wants(room.id.0)) {
-            span.said(room.id, line.id, &room.world, event.clone());
-        }
-    }
-
-    /// Takes a line that another process has added, unless a revision before it is missing. Returns true if it did.
-    pub(super) fn take_line(&self, added: AddedLine) -> bool {
-        let known = self.local.room().ok();
-        let Some(before) = known.filter(|before| before.revision + 1 == added.revision) else {
-            return false;
-        };
-
-        let room = Talk {
-            revision: added.revision,
-            updated_at: added.updated_at,
-            state: added.state,
-            world: before.world.clone(),
-            members: before.members.clone(),
-            chat: before.chat.clone(),
-            ..*before
-        };
-        self.publish(&before, Some(Arc::new(room)), vec![added.line]);
-
-        true
+        let members = members.iter().map(|&member| member.clone()).collect();
+        let rules = rules_of(&self.local.worlds, &room.world);
+        Ok(store
+            .commit_with_values(vec![commit], members, &rules)
+            .await??)
     }
 
     /// Like [`Self::change`], for a change that adds no line and can't be refused.
-    pub(crate) async fn update(&self, update: impl Fn(&mut Talk) + Sync) -> Result<(), TalkError> {
+    pub(super) async fn update(&self, update: impl Fn(&mut Talk) + Sync) -> Result<(), TalkError> {
         self.change(|room| {
             update(room);
             Ok(None)
@@ -292,8 +185,8 @@ impl LockedRoom<'_> {
         for _ in 0..CHANGE_TRIES_MAX {
             let seen = self.local.room()?;
             let line = self
-                .host
-                .store()
+                .local
+                .store
                 .room_line(self.local.id, id)
                 .await?
                 .ok_or(TalkError::UnknownLine(id))?;
@@ -320,33 +213,31 @@ impl LockedRoom<'_> {
     }
 
     /// Loads other processes' changes to the room and notifies local listeners.
-    pub(crate) async fn refresh(&self) -> PortResult<()> {
-        let (host, id) = (self.host, self.local.id);
+    pub(super) async fn refresh(&self) -> PortResult<()> {
+        let store = &self.local.store;
+        let id = self.local.id;
         let Ok(before) = self.local.room() else {
             return Ok(());
         };
-        let room = host.batches.read(&host.parts, id).await?;
 
-        let mut lines = Vec::new();
-        if let Some(room) = room.as_ref().filter(|_| host.has_listeners(id)) {
-            let state = &room.state;
-            lines = self.lines_between(before.state.lines, state.lines).await?;
-
-            // Also read the older lines that were edited since. The room lists the ids of its most recently edited lines.
+        let room = store.room(id).await?;
+        let last_order = room.as_ref().map_or(0, |room| room.state.lines);
+        let mut lines = self.lines_between(before.state.lines, last_order).await?;
+        // Also read the older lines that were edited since. The room lists the ids of its most recently edited lines.
+        if let Some(state) = room.as_ref().map(|room| &room.state) {
             let unseen_edits = state.changes.saturating_sub(before.state.changes) as usize;
-            let mut edited =
-                state.changed[state.changed.len().saturating_sub(unseen_edits)..].to_vec();
-            edited.dedup();
-            for changed in edited {
-                let line = host.store().room_line(id, changed).await?;
+            for changed in &state.changed[state.changed.len().saturating_sub(unseen_edits)..] {
+                let line = store.room_line(id, *changed).await?;
                 lines.extend(line.filter(|line| line.order <= before.state.lines));
             }
-
-            host.withhold_from_struck(&before, room);
         }
 
+        if let Some(room) = &room {
+            self.local
+                .hub
+                .withhold_from_struck(&before, room, self.local.host);
+        }
         self.publish(&before, room, lines);
-
         Ok(())
     }
 
@@ -359,7 +250,7 @@ impl LockedRoom<'_> {
             ..TalkLineFilter::first(self.local.id, READ_AT_ONCE)
         };
         while filter.after < last {
-            let more = self.host.store().room_lines(filter).await?;
+            let more = self.local.store.room_lines(filter).await?;
             filter.after = more.last().map_or(last, |line| line.order);
             lines.extend(more);
         }
@@ -367,13 +258,12 @@ impl LockedRoom<'_> {
     }
 
     /// Makes `room` the known state, and notifies local listeners. `None` means that the room was deleted.
-    fn publish(&self, before: &Talk, room: Option<Arc<Talk>>, lines: Vec<TalkLine>) {
-        self.local.is_stale.store(false, Ordering::Relaxed);
-        self.local.room.send_replace(room.clone());
-
+    fn publish(&self, before: &Talk, room: Option<Talk>, lines: Vec<TalkLine>) {
+        let room = room.map(Arc::new);
         match &room {
-            Some(room) => self.host.publish_revision(before, room, lines),
-            None => self.host.hub.close(self.local.id),
+            Some(room) => self.local.hub.publish_revision(before, room, lines),
+            None => self.local.hub.close(self.local.id),
         }
+        self.local.room.send_replace(room);
     }
 }

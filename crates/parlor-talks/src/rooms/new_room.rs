@@ -3,19 +3,16 @@
 use super::{RoomHost, impossible, room_full_error, rules};
 use crate::talk::guests;
 use crate::talk::imported::ImportedLine;
-use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::session::title_of;
 use parlor_model::talks::talk::{
-    ChatMark, MemberStanding, NARRATOR_SEAT, Privacy, SeatNumber, Talk, TalkLine, TalkSetup,
-    TalkState,
+    MemberStanding, NARRATOR_SEAT, Privacy, SeatNumber, Talk, TalkLine, TalkState,
 };
 use parlor_model::talks::transcript::TranscriptSpeaker;
-use parlor_model::{ConversationId, LineChanges, MessageId, SpeakerRole};
+use parlor_model::{ConversationId, LineChanges, MessageId, SpeakerRole, TalkKind};
 use parlor_services::rooms::{JoinedTalk, NewRoom};
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::visitor::Visitor;
-use parlor_world::{Character, World};
 
 impl RoomHost {
     /// Checks that this person may have the room, and seats everybody. Returns the room, which is not stored yet, and
@@ -28,6 +25,7 @@ impl RoomHost {
     ) -> Result<(Talk, Vec<SeatNumber>), TalkError> {
         let runtime = self.runtime(&request.world)?;
         let rules = rules(&runtime)?;
+        self.check_room_limit(owner.account).await?;
         if owner.is_guest() {
             // Making a room costs a guest no line.
             let spending = None;
@@ -41,7 +39,8 @@ impl RoomHost {
         let earlier_personas = std::mem::take(&mut setup.options.earlier_personas);
         let mut room = Talk {
             id,
-            chat: None,
+            kind: TalkKind::Room,
+            chat_details: None,
             world: request.world.clone(),
             owner: owner.account,
             revision: 1,
@@ -79,28 +78,6 @@ impl RoomHost {
         }
         Ok((room, seats))
     }
-}
-
-/// A chat that is not stored yet, and to which nobody is connected.
-pub(crate) fn new_chat(
-    id: ConversationId,
-    (world, character): (&World, &Character),
-    owner: &Visitor,
-    setup: TalkSetup,
-    now: DateTime<Utc>,
-) -> Talk {
-    let mark = ChatMark {
-        address: character.address().clone(),
-        username: owner.username.clone(),
-        ended_at: Some(now),
-    };
-
-    let partner = (world.name.clone(), character.slug.clone());
-    let mut chat = Talk::new_chat(id, partner, owner.account, mark, setup, now);
-    chat.fill_in_owner_name(owner.name.as_deref());
-    RoomRules::follow_cast(&mut chat, world);
-
-    chat
 }
 
 /// Fills a new room from the conversation or the place that its owner is joining. Returns the room's first lines.
@@ -156,7 +133,7 @@ pub(super) fn fill_from_joined_talk(
     lines
 }
 
-/// Fills a new room from an imported talk. Returns the room's lines.
+/// Fills a new room from an imported group chat. Returns the room's lines.
 pub(super) fn fill_from_import(
     room: &mut Talk,
     seats: &[SeatNumber],
@@ -176,7 +153,6 @@ pub(super) fn fill_from_import(
             .collect();
         let (seat, to) = match by {
             TranscriptSpeaker::Person if audience.is_whisper => (person, hearers.clone()),
-            TranscriptSpeaker::Person if seats.len() == 1 => (person, seats.to_vec()),
             TranscriptSpeaker::Person => (person, Vec::new()),
             TranscriptSpeaker::Narrator | TranscriptSpeaker::Other => (NARRATOR_SEAT, Vec::new()),
             TranscriptSpeaker::Character(index) => {
@@ -196,7 +172,6 @@ pub(super) fn fill_from_import(
         room.state.lines = line.order;
         room.created_at = room.created_at.min(line.at);
         room.updated_at = room.updated_at.max(line.at);
-        room.take_title_from(&line);
         lines.push(TalkLine {
             seat,
             to,

@@ -1,25 +1,23 @@
 //! Handles people's requests about rooms.
 
-mod seats;
-
-pub(crate) use seats::Arrival;
+mod destination;
+mod port;
 
 use super::local::LocalRoom;
 use super::new_room::{fill_from_import, fill_from_joined_talk};
-use super::{RoomHost, RoomService, impossible, room_full_error, rules, rules_for};
+use super::{RoomHost, RoomService, impossible, room_full_error, rules};
+use crate::talk::commands::too_many_changes;
 use crate::talk::guests;
-use crate::talk::hub::MISSED_MAX;
+use crate::talk::hub::{MISSED_MAX, NewListener};
 use crate::talk::imported::{ImportedDates, ImportedLine};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::talk::{
-    CHARACTER_SEAT, MemberStanding, RoomCharacter, SeatNumber, Talk, TalkLine, TalkMember,
-};
-use parlor_model::text::nameless::NAMELESS;
+use parlor_model::talks::talk::{MemberStanding, RoomCharacter, SeatNumber, Talk, TalkMember};
 use parlor_model::{AccountId, ConversationId, Name, Slug};
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
-use parlor_services::rooms::{LastLine, NewRoom, RoomCommand};
-use parlor_services::talk::connection::MissedLines;
+use parlor_services::rooms::{
+    LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomCommand,
+};
+use parlor_services::talk::connection::{MissedLines, TalkConnection, TalkSlot};
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::visitor::Visitor;
 use sha2::{Digest, Sha256};
@@ -49,9 +47,7 @@ impl RoomService {
             None => Vec::new(),
         };
         let members: Vec<_> = room.members.iter().collect();
-        if !host.store().commit_room(&room, &members, &lines).await? {
-            return Err(TalkError::NoAccount);
-        }
+        host.store().commit_room(&room, &members, &lines).await?;
         if !has_welcome {
             return Ok((Arc::new(room), code));
         }
@@ -75,37 +71,11 @@ impl RoomService {
         lines: Vec<ImportedLine>,
         dates: Option<ImportedDates>,
     ) -> Result<Talk, TalkError> {
-        let (room, seats) = self.0.new_room(owner, id, &new).await?;
-
-        self.store_import(room, &seats, lines, dates).await
-    }
-
-    /// Like [`Self::import`] for a new chat.
-    pub(crate) async fn import_chat(
-        &self,
-        chat: Talk,
-        lines: Vec<ImportedLine>,
-        dates: Option<ImportedDates>,
-    ) -> Result<Talk, TalkError> {
-        self.store_import(chat, &[CHARACTER_SEAT], lines, dates)
-            .await
-    }
-
-    async fn store_import(
-        &self,
-        mut room: Talk,
-        seats: &[SeatNumber],
-        lines: Vec<ImportedLine>,
-        dates: Option<ImportedDates>,
-    ) -> Result<Talk, TalkError> {
-        let lines = fill_from_import(&mut room, seats, lines)?;
+        let (mut room, seats) = self.0.new_room(owner, id, &new).await?;
+        let lines = fill_from_import(&mut room, &seats, lines)?;
         if let Some(dates) = dates {
             room.created_at = dates.first;
             room.updated_at = dates.last;
-        }
-
-        if let Some(chat) = &mut room.chat {
-            chat.ended_at = Some(room.updated_at);
         }
 
         let commit = RoomCommit {
@@ -113,14 +83,14 @@ impl RoomService {
             lines,
         };
         let is_stored = self.0.store().import_room(commit).await?;
-        // The store refuses the room if its owner's account has been deleted meanwhile.
         if !is_stored {
-            return Err(TalkError::NoAccount);
+            return Err(too_many_changes());
         }
         Ok(room)
     }
 
-    /// Takes the mark from one of the owner's chats, and gives `newcomer` a seat at the table that it then is.
+    /// Atomically turns one of the owner's chats into a room with the same id and gives `newcomer` a seat in it. An
+    /// answer that is still pending in the chat is said in the room. The caller must deal with the chat's connections.
     pub async fn make_of_chat(
         &self,
         owner: &Visitor,
@@ -147,7 +117,7 @@ impl RoomService {
             .0
             .change_afresh(room, |room| {
                 check_owner(room, owner)?;
-                if room.is_chat() || !self.admits_second_player(&room.world) {
+                if !self.admits_second_player(&room.world) {
                     return Err(TalkError::NoSecondPlayer);
                 }
                 room.state.invitation = Some(digest(&code));
@@ -191,7 +161,7 @@ impl RoomService {
         let account = visitor.account;
         let code = code_of(invitation);
         // A failed check or an outdated code is reported only further down, since neither affects a seated person.
-        let quota_check = host.quota.take(account).await;
+        let quota_check = host.admit_another_room(account).await;
         let id = room_of(code)?;
 
         let invited = match self.invited_to(code).await {
@@ -239,47 +209,95 @@ impl RoomService {
         room: ConversationId,
         command: RoomCommand,
     ) -> Result<Arc<Talk>, TalkError> {
-        // A change at a table notifies other people, so it counts as a line.
-        if !self.0.local_room(room).await?.room()?.is_chat() {
-            self.0.quota.take(account).await?;
-        }
+        self.0.quota.take(account).await?;
         self.0
             .change_afresh(room, |room| self.0.carry_out(room, account, &command))
             .await
     }
 
-    /// Adds a [`TalkLine::narration`], unless the talk has a line with its id. Its audience is the people who have a seat
-    /// and the `witnesses` among the characters. In a chat, both seats hear every line.
-    pub(crate) async fn narrate(
+    /// Connects a person to the room. With `wants_pieces`, lines are also sent as they are generated.
+    pub async fn connect(
         &self,
+        visitor: &Visitor,
         id: ConversationId,
-        line: TalkLine,
-        witnesses: &CastCircle,
-    ) -> Result<(), TalkError> {
+        after: Option<LastLine>,
+        wants_pieces: bool,
+    ) -> Result<TalkConnection, TalkError> {
         let host = &self.0;
+        let account = visitor.account;
+        let limits = host.options.connection_limits();
+        let permit = host.hub.connections.admit(account, limits)?;
+
         let local = host.local_room(id).await?;
+        let locked = local.lock().await;
+        locked.refresh().await?;
+        host.tell_shared_story(&local, &locked).await?;
+
         let room = local.room()?;
+        let seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
         let runtime = host.runtime_for(&room)?;
-        let rules = rules_for(&runtime, &room)?;
+        let rules = rules(&runtime)?;
 
-        let locked = local.lock(host).await;
-        locked
-            .change(|room| Ok(Some(rules.narrate(room, line.clone(), witnesses))))
-            .await
-            .map(drop)
-    }
+        // The person appears under the name of their persona, if they play one and it still exists.
+        let persona_id = room.persona_of(account);
+        let persona = match persona_id {
+            Some(id) => host.store().persona(account, id).await?,
+            None => None,
+        };
+        let name = persona
+            .as_ref()
+            .map(|persona| persona.name.as_str())
+            .or(visitor.name.as_deref());
 
-    /// Deletes a talk with all its lines, and disconnects everybody in it.
-    pub(crate) async fn delete(&self, owner: Uuid, id: ConversationId) -> Result<(), TalkError> {
-        let host = &self.0;
-        let local = host.current_room(id).await?;
-        let locked = local.lock(host).await;
+        let missed = host.missed_lines(&local, seat, after).await?;
+        let known_through = room.state.lines;
+        let dead_hosts = host.dead_hosts(&[room]).await?;
 
-        check_owner(&*local.room()?, owner)?;
-        host.store().delete_room(id).await?;
-        self.announce_gone(&[id]).await;
+        // Begin to listen before the room is changed, so that the person receives the updates which that causes.
+        let slot = TalkSlot {
+            talk: id,
+            account,
+            seat,
+            is_guest: visitor.is_guest(),
+            number: permit.number,
+        };
+        let updates = locked.listen(NewListener {
+            permit,
+            seat,
+            known_through,
+            wants_pieces,
+        });
 
-        Ok(locked.refresh().await?)
+        // Seat the person, and record that this process holds their connection.
+        let connected = locked
+            .change(|room| {
+                room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+                let is_persona_deleted =
+                    persona.is_none() && room.persona_of(account) == persona_id;
+                if is_persona_deleted {
+                    room.choose_persona(seat, None);
+                }
+                rules
+                    .seat_person(room, account, name)
+                    .map_err(room_full_error)?;
+                RoomRules::connect(room, seat, host.id, host.parts.clock().now());
+                host.note_hosts(&local, room, &dead_hosts);
+                take_over_turns(room, seat, host.id);
+                Ok(None)
+            })
+            .await;
+        // If that fails, the listener must not stay in the hub.
+        let room = connected.and_then(|_| local.room()).inspect_err(|_| {
+            host.hub.leave(slot);
+        })?;
+
+        host.start_speaking(&local);
+        Ok(TalkConnection {
+            slot,
+            room,
+            missed,
+            updates,
+        })
     }
 }
 
@@ -291,8 +309,9 @@ impl RoomHost {
         id: ConversationId,
         mut change: impl FnMut(&mut Talk) -> Result<(), TalkError> + Send,
     ) -> Result<Arc<Talk>, TalkError> {
-        let local = self.current_room(id).await?;
-        let locked = local.lock(self).await;
+        let local = self.local_room(id).await?;
+        let locked = local.lock().await;
+        locked.refresh().await?;
         locked.change(|room| change(room).map(|()| None)).await?;
         self.tell_shared_story(&local, &locked).await?;
         self.start_speaking(&local);
@@ -309,13 +328,6 @@ impl RoomHost {
         let own_seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
         // Only the commands that need the world's rules fail if the world is closed.
         let runtime = self.runtime_for(room);
-
-        let changes_seats = !matches!(command, RoomCommand::Change(_) | RoomCommand::Appear { .. });
-        if changes_seats && room.is_chat() {
-            return Err(impossible(
-                "nobody comes or goes in a chat: invite somebody to make it a room",
-            ));
-        }
 
         match command {
             RoomCommand::SetPresent(who, is_present) => {
@@ -335,11 +347,6 @@ impl RoomHost {
             }
             RoomCommand::Appear { persona, name } => {
                 room.choose_persona(own_seat, *persona);
-                if room.is_chat() {
-                    room.rename(own_seat, name.as_deref().unwrap_or(NAMELESS).into());
-                    return Ok(());
-                }
-
                 rules(&*runtime?)?
                     .seat_person(room, account, name.as_deref())
                     .map_err(room_full_error)?;
@@ -370,7 +377,7 @@ impl RoomHost {
     }
 
     /// The lines that a seat has heard since `after`, up to this process's view of the room.
-    pub(super) async fn missed_lines(
+    async fn missed_lines(
         &self,
         local: &LocalRoom,
         seat: SeatNumber,
@@ -421,6 +428,23 @@ impl RoomHost {
         });
         let latest = latest.into_iter().map(|line| room.named(line)).collect();
         Ok(MissedLines { earlier, latest })
+    }
+
+    /// Counts the request against the account's limit of lines, and fails if the account can't have another room.
+    pub(super) async fn admit_another_room(&self, account: Uuid) -> Result<(), TalkError> {
+        self.quota.take(account).await?;
+        self.check_room_limit(account).await
+    }
+
+    /// Fails if the account already has the maximum number of rooms.
+    pub(super) async fn check_room_limit(&self, account: Uuid) -> Result<(), TalkError> {
+        let rooms = self.store().rooms_of(account, ROOMS_LISTED_MAX).await?;
+        if rooms.len() >= ROOMS_PER_PERSON_MAX {
+            return Err(TalkError::TooManyRooms {
+                rooms_max: ROOMS_PER_PERSON_MAX,
+            });
+        }
+        Ok(())
     }
 
     /// Creates an invitation code, which consists of the room's id and a secret.
@@ -492,6 +516,15 @@ pub(crate) fn find_seat(
                 .collect();
             let members = descriptions.join(" and ");
             Err(TalkError::AmbiguousMember { text, members })
+        }
+    }
+}
+
+/// Gives the process `host` the turns that the person in the seat `asker` has asked for.
+fn take_over_turns(room: &mut Talk, asker: SeatNumber, host: Uuid) {
+    for turn in &mut room.state.turns {
+        if turn.asker == asker {
+            turn.host = host;
         }
     }
 }

@@ -1,41 +1,20 @@
-//! Tells a room's connections of its revisions and its turns, and records the connections in the room.
+//! A room as a source for the hub: notifies its connections of each revision, and records the connections in the room.
 
-use super::RoomHost;
-use super::local::LocalRoom;
-use crate::talk::hub::{SLOW_AFTER, TalkListeners};
+use crate::talk::hub::{SLOW_AFTER, TalkHub, TalkListeners};
 use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::talk::{
-    NamedTalkLine, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember,
-};
-use parlor_model::{AnswerState, ChatTask, ConversationId};
-use parlor_services::talk::connection::{AnswerPiece, TalkUpdate};
-use parlor_services::talk::turn::TurnNotice;
+use parlor_model::talks::talk::{RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember};
+use parlor_services::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use std::time::Instant;
 use uuid::Uuid;
 
-impl RoomHost {
-    /// Whether anybody is connected here. The hub has an entry for a room only while that is so.
-    pub(super) fn has_listeners(&self, room: ConversationId) -> bool {
-        self.hub.with(room, |_| ()).is_some()
-    }
+/// The hub keeps only a room's connections. The rest of its state is in [`super::local::LocalRoom`].
+pub(super) type RoomHub = TalkHub<()>;
 
-    /// Sends a notice to the local connections of these seats.
-    pub(super) fn tell_here(&self, local: &LocalRoom, seats: &[SeatNumber], notice: TurnNotice) {
-        if let Ok(room) = local.room() {
-            self.hub.with(room.id, |listeners| {
-                listeners.tell(seats, &update_for(&room, notice))
-            });
-        }
-    }
-
+impl RoomHub {
     /// Notifies a room's connections of how it differs from `before`. `lines` holds the new and the changed lines.
     pub(super) fn publish_revision(&self, before: &Talk, room: &Arc<Talk>, lines: Vec<TalkLine>) {
-        if !self.has_listeners(room.id) {
-            return;
-        }
-
         let (remaining_seats, lost_seats): (Vec<_>, Vec<_>) = before
             .members
             .iter()
@@ -46,12 +25,10 @@ impl RoomHost {
             .map(|line| Arc::new(room.named(line)))
             .partition(|named| named.line.order > before.state.lines);
 
-        self.hub.with(room.id, |listeners| {
-            if room.kind() != before.kind() {
-                listeners.end_chat();
-            }
+        self.with(room.id, |open| {
+            let listeners = &mut open.listeners;
             listeners.tell(&lost_seats, &TalkUpdate::Gone);
-            if room.kind() != before.kind() || !presence(room).eq(presence(before)) {
+            if !presence(room).eq(presence(before)) {
                 listeners.tell(&remaining_seats, &TalkUpdate::Presence(room.clone()));
             }
             if is_outdated(before, room) {
@@ -61,19 +38,15 @@ impl RoomHost {
             for line in changed_lines {
                 listeners.tell_all(&TalkUpdate::Changed(line));
             }
-
-            for notice in notices_in_chat(before, room, &new_lines) {
-                listeners.tell_all(&update_for(room, notice));
-            }
         });
     }
 
     /// Withholds lines from the connections that another process has presumed lost: their person is listed as connected
-    /// to this process in `before`, but no longer in `room`.
-    pub(super) fn withhold_from_struck(&self, before: &Talk, room: &Talk) {
-        let is_listed = |member: &TalkMember| member.hosts.contains(&self.id);
-        self.hub.with(room.id, |listeners| {
-            listeners.withhold(|seat| {
+    /// to `host` in `before`, but no longer in `room`.
+    pub(super) fn withhold_from_struck(&self, before: &Talk, room: &Talk, host: Uuid) {
+        let is_listed = |member: &TalkMember| member.hosts.contains(&host);
+        self.with(room.id, |open| {
+            open.listeners.withhold(|seat| {
                 before.member(seat).is_some_and(is_listed)
                     && room
                         .member(seat)
@@ -82,18 +55,12 @@ impl RoomHost {
         });
     }
 
-    /// Records at a table which members are connected to this process.
-    pub(super) fn note_connections(&self, room: &mut Talk) {
-        if room.is_chat() {
-            return;
-        }
-
+    /// Records in the room which members are connected to `host`, which is this process.
+    pub(super) fn record_connections(&self, room: &mut Talk, host: Uuid) {
+        let noted = self.with(room.id, |open| note_listeners(room, &open.listeners, host));
         // The hub has no entry for a room without listeners.
-        let noted = self.hub.with(room.id, |listeners| {
-            note_listeners(room, listeners, self.id)
-        });
         if noted.is_none() {
-            note_listeners(room, &TalkListeners::default(), self.id);
+            note_listeners(room, &TalkListeners::default(), host);
         }
     }
 
@@ -106,99 +73,11 @@ impl RoomHost {
             .filter(|turn| turn.kind != RoomTurnKind::Gossip && turn.due_at <= now)
             .flat_map(|turn| RoomRules::audience(room, turn))
             .collect();
-        self.hub.with(room.id, |listeners| {
-            listeners.set_answer_pending(|seat| waiting.contains(&seat));
-            listeners.check_waits(SLOW_AFTER, Instant::now());
+        self.with(room.id, |open| {
+            open.listeners
+                .set_answer_pending(|seat| waiting.contains(&seat));
+            open.listeners.check_waits(SLOW_AFTER, Instant::now());
         });
-    }
-}
-
-/// What a chat's wire format says of its turns as soon as they are planned or stopped. At a table, it is the writer of a
-/// turn who says that, since a character may have to wait for others.
-fn notices_in_chat(
-    before: &Talk,
-    room: &Talk,
-    new_lines: &[Arc<NamedTalkLine>],
-) -> Vec<TurnNotice> {
-    if !room.is_chat() {
-        return Vec::new();
-    }
-
-    let is_stopped = room.state.stopped.is_some() && room.state.stopped != before.state.stopped;
-    // The stopped answer is stored as far as it was shown, and a later line has lost its turn to the same stop.
-    let is_over = before.state.stopped.as_ref().is_some_and(|turn| {
-        new_lines.iter().any(|named| named.line.id == turn.id)
-            && turn.due_at < before.updated_at
-            && room.state.turns.is_empty()
-    });
-    let stopped = (is_stopped || is_over).then_some(TurnNotice::Status {
-        state: AnswerState::Stopped,
-        is_over,
-    });
-
-    // A script that has repeated a version tries again under a new id, which is no news.
-    let is_new = |turn: &&RoomTurn| {
-        !before.state.turns.iter().any(|known| {
-            known.id == turn.id
-                || (known.rewrites == turn.rewrites && known.lines_left > turn.lines_left)
-        })
-    };
-    let new_turns = room.state.turns.iter().filter(is_new);
-    let begun = new_turns
-        .filter(|turn| !turn.task.is_unprompted())
-        .map(|turn| {
-            if new_lines.iter().any(|named| named.line.id == turn.cause) {
-                begun_notice(turn)
-            } else {
-                writing_notice(turn)
-            }
-        });
-
-    stopped.into_iter().chain(begun).collect()
-}
-
-/// The notice that a turn's speaker begins to write.
-pub(super) fn begun_notice(turn: &RoomTurn) -> TurnNotice {
-    match turn.rewrites {
-        Some(line) => TurnNotice::Rewriting {
-            line,
-            continues: turn.task == ChatTask::Continue,
-        },
-        None => TurnNotice::Typing(turn.speaker),
-    }
-}
-
-/// The same in a chat, for a turn that doesn't follow at once on the person's line.
-pub(super) fn writing_notice(turn: &RoomTurn) -> TurnNotice {
-    match turn.rewrites {
-        Some(_) => begun_notice(turn),
-        None => TurnNotice::Status {
-            state: AnswerState::Writing,
-            is_over: false,
-        },
-    }
-}
-
-pub(super) fn update_for(room: &Talk, notice: TurnNotice) -> TalkUpdate {
-    match notice {
-        TurnNotice::Typing(seat) => TalkUpdate::Typing(seat, room.name_of(seat)),
-        TurnNotice::Piece {
-            speaker,
-            answers,
-            text,
-            ..
-        } => TalkUpdate::Piece(Arc::new(AnswerPiece {
-            seat: speaker,
-            from: room.name_of(speaker),
-            answers,
-            text,
-        })),
-        TurnNotice::Rewriting { line, continues } => TalkUpdate::Rewriting {
-            line,
-            appends_pieces: continues,
-        },
-        TurnNotice::RewritePiece { line, text } => TalkUpdate::RewritePiece(line, text),
-        TurnNotice::Status { state, is_over } => TalkUpdate::Status { state, is_over },
     }
 }
 

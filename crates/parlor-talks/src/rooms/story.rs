@@ -1,7 +1,8 @@
 //! Shares the story: those who have joined are added to the audience of what was said while the owner was alone.
 
 use super::RoomHost;
-use super::local::{CHANGE_TRIES_MAX, LocalRoom, LockedRoom, too_many_changes};
+use super::local::{LocalRoom, LockedRoom};
+use crate::talk::commands::{CHANGE_TRIES_MAX, too_many_changes};
 use parlor_model::talks::talk::{Privacy, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_ranking::{FoundLine, LineIndex, Past, RecallScope};
 use parlor_services::talk::error::TalkError;

@@ -2,7 +2,7 @@
 
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
-use parlor_model::{AnswerState, ConversationId, MessageId};
+use parlor_model::{AnswerState, ConversationId, MessageId, SpeakerRole, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkRecords;
@@ -82,9 +82,9 @@ impl AwaitedAnswer {
         talk: &Talk,
         asked: AskedLine,
     ) -> PortResult<Self> {
-        match talk.chat {
-            Some(_) => Self::in_chat(store, talk, asked).await,
-            None => Self::in_room(store, slot, talk, asked).await,
+        match talk.kind {
+            TalkKind::Chat => Self::in_chat(store, talk, asked).await,
+            TalkKind::Room => Self::in_room(store, slot, talk, asked).await,
         }
     }
 
@@ -96,7 +96,7 @@ impl AwaitedAnswer {
             after: order.saturating_sub(NEARBY_LINES),
             ..TalkLineFilter::first(talk.id, 2 * NEARBY_LINES)
         };
-        let near = store.room_lines(filter).await?;
+        let near = store.talk_lines(talk, filter).await?;
         // The answer to an earlier line may be stored after this line, and must not be taken for its answer.
         let earlier_answers = near
             .iter()
@@ -181,12 +181,13 @@ impl AwaitedAnswer {
         let AnswerSign::NextLine { chat, .. } = self.sign else {
             return Ok(false);
         };
-        let turns = store
-            .room(chat)
-            .await?
-            .map_or_default(|room| room.state.turns);
-
-        Ok(turns.iter().any(|turn| turn.rewrites.is_none()))
+        let state = store.session_state(chat).await?;
+        let line = store.session_line(chat, self.line.line.id).await?;
+        Ok(state.zip(line).is_some_and(|(state, line)| {
+            (line.role == SpeakerRole::User || line.changes.plot.is_narration())
+                && !line.changes.deleted
+                && state.stopped_after < line.order
+        }))
     }
 
     /// Reads a room's answers from the store, because no update says that they are complete. While the store is

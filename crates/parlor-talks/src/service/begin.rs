@@ -1,16 +1,14 @@
 //! Begins chats and rooms.
 
 use crate::error::unknown_character;
-use crate::rooms::{Arrival, new_chat};
 use crate::service::planner::RoomPlanner;
-use crate::{CastView, RoomCast, TalkRef, TalkSubscription, Talks};
+use crate::{CastView, RoomCast, TalkSubscription, Talks};
 use parlor_model::ConversationId;
 use parlor_model::talks::talk::{Talk, TalkSetup};
 use parlor_model::talks::talk_options::TalkChoices;
 use parlor_ports::PortError;
 use parlor_ports::talks::TalkSelection;
-use parlor_services::chat::SessionChoice;
-use parlor_services::rooms::LastLine;
+use parlor_services::chat::{JoinRequest, SessionChoice};
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
 use parlor_world::{Character, World};
@@ -37,7 +35,7 @@ impl Talks {
         let view = CastView::of(visitor);
         let mut found = view.find_partner(&self.worlds, world, character);
         if found.is_none() {
-            self.rooms()?.look_for_newcomers().await;
+            self.chats()?.look_for_newcomers().await;
             found = view.find_partner(&self.worlds, world, character);
         }
 
@@ -60,7 +58,9 @@ impl Talks {
     ) -> TalkResult<Arc<Talk>> {
         self.check_choices(&visitor, &partner.world.name, &choices)?;
         let setup = setup_of(choices, &partner.world, Some(&partner.character))?;
-        self.count_as_line(visitor.account).await?;
+        self.chats()?.count_line(visitor.account).await?;
+        // No bytes are asked for, so this only fails if the storage is already full.
+        self.storage().admit(visitor.account, 0).await?;
 
         // On a task of its own, so that a call that is cancelled halfway doesn't leak a subscription.
         let talks = self.clone();
@@ -80,48 +80,26 @@ impl Talks {
         &self,
         visitor: Visitor,
         partner: &ChatPartner,
-        choice: SessionChoice,
+        mut choice: SessionChoice,
         wants_pieces: bool,
     ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
-        let ChatPartner { world, character } = partner;
-
-        let (id, mut setup) = match choice {
-            SessionChoice::New(id, setup) => (id, *setup),
-            SessionChoice::Resume { session, after } => {
-                let chat = TalkRef::chat(session);
-                let found = self.load_for(visitor.account, chat).await?;
-                if found.world != world.name || found.partner() != Some(&character.slug) {
-                    return Err(chat.unknown_error());
-                }
-
-                let after = after.map(LastLine::Id);
-                return self.subscribe(visitor, chat, after, wants_pieces).await;
+        if let SessionChoice::New(_, setup) = &mut choice {
+            self.admit_empty_chat(visitor.account).await?;
+            self.apply_default_persona(&visitor, &partner.world.name, setup)
+                .await?;
+            if partner.character.card.is_some() {
+                setup.options.greeting_zone = self.store.zone(visitor.account).await?;
             }
-        };
-
-        self.admit_empty_chat(visitor.account).await?;
-        self.apply_default_persona(&visitor, &world.name, &mut setup)
-            .await?;
-        if character.card.is_some() {
-            setup.options.greeting_zone = self.store.zone(visitor.account).await?;
         }
 
-        let chat = new_chat(
-            id,
-            (world, character),
-            &visitor,
-            setup,
-            self.parts.clock().now(),
-        );
-        let arrival = Arrival {
-            visitor: &visitor,
-            after: None,
+        let request = JoinRequest {
+            visitor,
+            world: partner.world.name.clone(),
+            character: partner.character.slug.clone(),
+            choice,
             wants_pieces,
-            only_chat: true,
         };
-        let connection = Box::pin(self.rooms()?.begin_chat(chat, arrival)).await?;
-
-        Ok(self.subscription(visitor, TalkRef::chat(id), connection))
+        self.subscribe_to_chat(request).await
     }
 
     /// A person whose quota is used up can still open a few chats. Their first line needs a connection on which it can

@@ -4,12 +4,12 @@ use crate::talk::answer::Answerer;
 use crate::talk::prompt_view::PromptViewer;
 use crate::{TalkRef, Talks};
 use parlor_crisis::CrisisHelp;
-use parlor_model::talks::talk::{Talk, TalkChange};
+use parlor_model::talks::talk::{PERSON_SEAT, Talk, TalkChange};
 use parlor_model::talks::talk_options::is_unprintable;
-use parlor_model::{AccountId, ConversationId, MessageId};
+use parlor_model::{AccountId, ConversationId, MessageId, TalkKind};
+use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::recaps::RecapPoint;
-use parlor_ports::talks::{TalkSelection, fill_in_owner_name, for_each_talk};
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::error::{TalkError, TalkResult};
@@ -43,30 +43,28 @@ impl Talks {
         talk: TalkRef,
         command: TalkCommand,
     ) -> TalkResult<TalkOutcome> {
-        // Somebody who has lost their seat may still delete their lines.
-        let found = self.load(talk).await?;
-        found
-            .filter(|found| found.person(visitor.account).is_some())
-            .ok_or_else(|| talk.unknown_error())?;
-
+        let kind = self.kind_of(talk).await?;
         let id = (self.ids)();
         if command == TalkCommand::FalseAlarm {
             self.load_for(visitor.account, talk).await?;
             self.end_alarm_elsewhere(visitor, talk.id).await?;
         }
+        if !matches!(command, TalkCommand::Branch(_)) {
+            return self
+                .port(kind)?
+                .command(visitor, talk.id, id, command)
+                .await;
+        }
 
         // A branch copies a talk's lines, so it runs as a bulk job.
-        let outcome = if matches!(command, TalkCommand::Branch(_)) {
-            let visitor = visitor.clone();
-            self.run_bulk(visitor.account, move |talks| async move {
-                talks.rooms()?.command(&visitor, talk.id, id, command).await
-            })
-            .await
-        } else {
-            self.rooms()?.command(visitor, talk.id, id, command).await
-        };
-
-        outcome.map_err(|error| talk.as_named(error))
+        let visitor = visitor.clone();
+        self.run_bulk(visitor.account, move |talks| async move {
+            talks
+                .port(kind)?
+                .command(&visitor, talk.id, id, command)
+                .await
+        })
+        .await
     }
 
     /// Ends the person's alarm in the other talks that it has reached, whose lines would otherwise keep it going.
@@ -79,14 +77,15 @@ impl Talks {
         let now = self.parts.clock().now();
         let reached = stretch.filter(|stretch| stretch.is_running(now));
         for other in reached.into_iter().flat_map(|stretch| stretch.talks) {
-            if other == here {
+            let talk = self
+                .load(other.into())
+                .await?
+                .filter(|talk| talk.id != here);
+            let Some(port) = talk.and_then(|talk| self.port(talk.kind).ok()) else {
                 continue;
-            }
-
+            };
             // Any other error means that the person can't talk there any more.
-            let ended =
-                self.rooms()?
-                    .command(visitor, other, (self.ids)(), TalkCommand::FalseAlarm);
+            let ended = port.command(visitor, other, (self.ids)(), TalkCommand::FalseAlarm);
             if let Err(TalkError::Port(error)) = ended.await {
                 return Err(error.into());
             }
@@ -128,9 +127,15 @@ impl Talks {
         // Setting whether a talk with lines is separate can change what characters remember, so their summaries are
         // voided below.
         let changes_memories = change.is_separate.is_some() && last_line_at.is_some();
-        let changed = self.change_room(account, talk.id, change).await;
-        let mut changed = Arc::unwrap_or_clone(changed.map_err(|error| talk.as_named(error))?);
-        fill_in_owner_name(&*self.store, &mut changed).await?;
+        let changed = match current.kind {
+            TalkKind::Room => {
+                Arc::unwrap_or_clone(self.change_room(account, talk.id, change).await?)
+            }
+            TalkKind::Chat if self.change_chat(&current, change).await? => {
+                self.find(account, talk).await?
+            }
+            TalkKind::Chat => return Err(talk.unknown_error()),
+        };
 
         if changes_memories {
             for acquaintance in Acquaintance::all_in(&current) {
@@ -140,9 +145,28 @@ impl Talks {
         Ok(changed)
     }
 
+    /// Returns false if the chat is gone. `chat` must have its owner's name filled in, because their earlier lines keep
+    /// that name if the persona changes.
+    pub(super) async fn change_chat(
+        &self,
+        chat: &Talk,
+        mut change: TalkChange,
+    ) -> PortResult<bool> {
+        if let Some(choice) = &change.persona {
+            let mut changed = chat.clone();
+            changed.choose_persona(PERSON_SEAT, choice.persona().map(|persona| persona.id));
+            change.earlier_personas = changed
+                .member(PERSON_SEAT)
+                .map(|owner| owner.earlier_personas.clone());
+        }
+        self.store
+            .change_session(chat.id, chat.owner, &change)
+            .await
+    }
+
     /// Changes a room, and then the person's persona in it.
     /// Only the owner may make the first change, so the persona stays as it is if that is refused.
-    pub(super) async fn change_room(
+    async fn change_room(
         &self,
         account: Uuid,
         id: ConversationId,
@@ -172,37 +196,37 @@ impl Talks {
 
     /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
     pub async fn delete(&self, account: Uuid, talk: TalkRef) -> TalkResult<()> {
-        let found = self.load_for(account, talk).await?;
-        if found.owner != account {
-            return Err(TalkError::NotOwner);
+        let found = self
+            .load(talk)
+            .await?
+            .filter(|found| found.owner == account);
+        if let Some(found) = &found {
+            self.withhold_answers_to_talk(found).await?;
         }
 
-        self.withhold_answers_to_talk(&found).await?;
-        self.run_bulk(account, move |talks| async move {
-            talks.rooms()?.delete(account, talk.id).await
-        })
-        .await
-        .map_err(|error| talk.as_named(error))?;
-
-        Ok(parlor_memory::delete_notebooks(&**self.parts.store(), &found).await?)
+        let kind = self.kind_of(talk).await?;
+        let result = self
+            .run_bulk(account, move |talks| async move {
+                talks.port(kind)?.delete(account, talk.id).await
+            })
+            .await;
+        match (result, found) {
+            (Ok(()), Some(deleted)) => {
+                Ok(parlor_memory::delete_notebooks(&**self.parts.store(), &deleted).await?)
+            }
+            (Err(TalkError::UnknownSession(_)), _) => Err(talk.unknown_error()),
+            (result, _) => result,
+        }
     }
 
     /// Permanently deletes an account with all its data, and ends the subscriptions to its chats. Returns false if there
     /// is no such account.
     pub async fn delete_person(&self, account: Uuid) -> TalkResult<bool> {
         self.withhold_answers_to_person(account).await?;
-        let mut owned = Vec::new();
-        for_each_talk(&*self.store, account, &TalkSelection::All, |talk| {
-            owned.extend((talk.owner == account).then_some(talk.id));
-        })
-        .await?;
-
-        let existed = self.store.delete_account(AccountId(account)).await?;
-        if let Some(rooms) = &self.rooms {
-            rooms.announce_gone(&owned).await;
+        if let Some(chats) = &self.chats {
+            chats.delete_all(account).await?;
         }
-
-        Ok(existed)
+        Ok(self.store.delete_account(AccountId(account)).await?)
     }
 
     /// The prompt behind an answer that this person got. An operator also reads the texts of the worlds' own characters.

@@ -59,7 +59,7 @@ impl TalkDownload {
                 before: end + 1,
                 ..TalkLineFilter::piece_after(talk.id, after)
             };
-            heard = self.talks.store.room_lines(filter).await?;
+            heard = self.talks.store.talk_lines(talk, filter).await?;
             if heard.is_empty() {
                 // Either they heard none of the remaining lines, or the talk is gone or has become a room. In those two
                 // cases this fails, so that the download doesn't look complete.

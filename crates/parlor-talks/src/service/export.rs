@@ -109,7 +109,7 @@ impl TalkExportLines {
                 gossip_about: self.is_at_gossip.then_some(self.account),
                 ..TalkLineFilter::piece_after(talk.id, self.after)
             };
-            let mut lines = self.talks.store.room_lines(filter).await?;
+            let mut lines = self.talks.store.talk_lines(talk, filter).await?;
             match lines.last() {
                 Some(last) => self.after = last.order,
                 None if self.is_at_gossip => return Ok(Vec::new()),

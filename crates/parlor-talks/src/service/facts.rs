@@ -75,7 +75,9 @@ impl Talks {
         line: TalkLine,
         witnesses: &CastCircle,
     ) -> TalkResult<()> {
-        self.rooms()?.narrate(talk.id, line, witnesses).await
+        self.port(talk.kind)?
+            .narrate(talk.id, line, witnesses)
+            .await
     }
 
     /// Deletes narration as the talk's owner would, from its branches too. Returns false for any other line.

@@ -9,6 +9,7 @@ use parlor_ports::memories::Acquaintance;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::talks::TalkSelection;
+use std::cmp::Reverse;
 use uuid::Uuid;
 
 /// How many talks are read at a time.
@@ -16,12 +17,12 @@ const READ_AT_ONCE: u32 = 200;
 
 pub struct LatestTalks {
     pub talks: Vec<Talk>,
-    /// False if the person has older talks that are not listed.
-    pub is_complete: bool,
+    /// False if the person has older chats that are not listed.
+    pub has_all_chats: bool,
 }
 
 impl Talks {
-    /// A page of a person's talks, most recently active first. See [`parlor_ports::room_store::RoomStore::talks`].
+    /// A page of a person's talks: their rooms, most recently active first, and then their chats, newest first.
     pub async fn talks_of(
         &self,
         account: Uuid,
@@ -50,7 +51,7 @@ impl Talks {
         self.store.last_lines(talks, reader).await
     }
 
-    /// Up to `limit` of a person's talks, most recently active first. Their stored
+    /// Up to `limit` of a person's chats and as many of their rooms, most recently active first. Their stored
     /// greetings are left out.
     pub async fn list(&self, account: Uuid, limit: u32) -> PortResult<LatestTalks> {
         let mut talks = Vec::new();
@@ -58,7 +59,7 @@ impl Talks {
         for read_count in (0..limit).step_by(READ_AT_ONCE as usize) {
             let size = READ_AT_ONCE.min(limit - read_count);
             let page = self
-                .talks_of(account, &TalkSelection::All, next, size)
+                .talks_of(account, &TalkSelection::Chats, next, size)
                 .await?;
             talks.extend(page.items.into_iter().map(without_greeting));
             next = page.next;
@@ -67,9 +68,14 @@ impl Talks {
             }
         }
 
+        let rooms = self
+            .talks_of(account, &TalkSelection::Rooms, None, limit)
+            .await?;
+        talks.extend(rooms.items.into_iter().map(without_greeting));
+        talks.sort_by_key(|talk| Reverse(talk.updated_at));
         Ok(LatestTalks {
             talks,
-            is_complete: next.is_none(),
+            has_all_chats: next.is_none(),
         })
     }
 
@@ -112,7 +118,7 @@ impl Talks {
         };
         let mut filter = TalkLineFilter::latest_heard_by(talk.id, seat, limit).in_pieces();
         filter.before = before;
-        self.store.room_lines(filter).await
+        self.store.talk_lines(talk, filter).await
     }
 }
 

@@ -19,7 +19,7 @@ impl Talks {
             if !self.rooms()?.admits_second_player(&world) {
                 return Err(TalkError::NoSecondPlayer);
             }
-            self.make_table(owner, talk, None).await?;
+            self.make_room(owner, talk, None).await?;
         }
         self.rooms()?.invite(owner, talk.id).await
     }
@@ -33,7 +33,9 @@ impl Talks {
     ) -> TalkResult<Arc<Talk>> {
         if let Some(world) = self.world_if_still_a_chat(owner, talk).await? {
             let newcomer = self.newcomer(owner, &world, character).await?;
-            return self.make_table(owner, talk, Some(newcomer)).await;
+            if let Some(room) = self.make_room(owner, talk, Some(newcomer)).await? {
+                return Ok(room);
+            }
         }
 
         let room = self
@@ -51,6 +53,13 @@ impl Talks {
         room: ConversationId,
         command: RoomCommand,
     ) -> TalkResult<Arc<Talk>> {
+        let talk = self
+            .locate(account, TalkRef::new(room, TalkKind::Room))
+            .await?;
+        if talk.kind == Some(TalkKind::Chat) {
+            let why = "nobody comes or goes in a chat: invite somebody to make it a room";
+            return Err(TalkError::Impossible(why));
+        }
         self.rooms()?.rearrange(account, room, command).await
     }
 
@@ -89,16 +98,32 @@ impl Talks {
         }
     }
 
-    async fn make_table(
+    /// Turns a chat into a room, and ends the subscriptions to the chat. Returns `None` if another request has done so
+    /// meanwhile.
+    async fn make_room(
         &self,
         owner: Uuid,
         chat: TalkRef,
         newcomer: Option<(RoomCharacter, Name)>,
-    ) -> TalkResult<Arc<Talk>> {
+    ) -> TalkResult<Option<Arc<Talk>>> {
         let visitor = self.visitor(owner).await?;
+        let result = self
+            .run_bulk(owner, move |talks| async move {
+                talks
+                    .rooms()?
+                    .make_of_chat(&visitor, chat.id, newcomer)
+                    .await
+            })
+            .await;
+        let room = match result {
+            Ok(room) => Some(room),
+            Err(_) if self.world_if_still_a_chat(owner, chat).await?.is_none() => None,
+            Err(error) => return Err(error),
+        };
 
-        self.rooms()?
-            .make_of_chat(&visitor, chat.id, newcomer)
-            .await
+        if let Some(chats) = &self.chats {
+            chats.disconnect_all(chat.id).await;
+        }
+        Ok(room)
     }
 }

@@ -1,7 +1,7 @@
 //! [`Talks`] is the one service through which people begin, read, change and delete their chats and rooms.
 //!
 //! The HTTP API, the WebSockets and the library all call it, so a rule about talks is written here once. It knows nothing
-//! of HTTP. Below it, the store reads talks, and the [`RoomService`] changes them.
+//! of HTTP. Below it, the store reads talks of either kind, and a [`TalkPort`] stores lines and has them answered.
 
 mod accusation;
 mod addressees;
@@ -55,10 +55,12 @@ use crate::talk::parts::TalkParts;
 use crate::talk::storage::StorageQuota;
 use parlor_model::id::Ids;
 use parlor_model::process::cached::DataCache;
-use parlor_model::{AccountId, Slug};
+use parlor_model::{AccountId, Slug, TalkKind};
 use parlor_ports::store::TalkStore;
 use parlor_runtime::ids::random_id;
+use parlor_services::chat::Chat;
 use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
 use parlor_services::worlds::Worlds;
 use parlor_world::World;
@@ -72,7 +74,9 @@ pub struct Talks {
     pub worlds: Worlds,
     /// Every process has these, so that the one that deletes something can also withhold the answers that drew on it.
     parts: Arc<TalkParts>,
-    /// `None` in a process that only reads talks.
+    /// `None` in a process that only reads chats.
+    chats: Option<Arc<dyn Chat>>,
+    /// `None` in a process that only reads rooms.
     rooms: Option<RoomService>,
     pub ids: Ids,
 }
@@ -84,6 +88,7 @@ impl Talks {
             store,
             worlds,
             parts,
+            chats: None,
             rooms: None,
             ids,
         }
@@ -99,11 +104,12 @@ impl Talks {
         )
     }
 
-    /// Lets the service take lines.
+    /// Lets the service take lines in the kinds of talk that this process serves.
     #[must_use]
-    pub fn serving(self, rooms: RoomService) -> Self {
+    pub fn serving(self, chats: Option<Arc<dyn Chat>>, rooms: Option<RoomService>) -> Self {
         Self {
-            rooms: Some(rooms),
+            chats,
+            rooms,
             ..self
         }
     }
@@ -116,7 +122,13 @@ impl Talks {
             .account(AccountId(account))
             .await?
             .ok_or(TalkError::NoAccount)?;
-        Ok(Visitor::of(&stored))
+        Ok(Visitor {
+            account,
+            username: stored.username.to_string(),
+            name: stored.chosen_name(),
+            may_edit: true,
+            is_operator: false,
+        })
     }
 
     /// The open or built-in world with this name, whoever may enter it.
@@ -167,6 +179,18 @@ impl Talks {
         Job: Future<Output = TalkResult<T>> + Send + 'static,
     {
         self.parts.bulk.run(account, job(self.clone())).await
+    }
+
+    /// The one place that chooses who carries out a change to a talk.
+    fn port(&self, kind: TalkKind) -> TalkResult<&dyn TalkPort> {
+        Ok(match kind {
+            TalkKind::Chat => &**self.chats()?,
+            TalkKind::Room => self.rooms()?,
+        })
+    }
+
+    fn chats(&self) -> TalkResult<&Arc<dyn Chat>> {
+        self.chats.as_ref().ok_or(TalkError::NoChatsHere)
     }
 
     fn rooms(&self) -> TalkResult<&RoomService> {

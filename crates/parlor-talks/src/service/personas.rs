@@ -120,7 +120,7 @@ impl Talks {
         self.withhold_answers_to_persona(&persona, "", &talks)
             .await?;
 
-        // A table finds out that the persona is gone when its person next connects.
+        // A room finds out that the persona is gone when its person next connects.
         let chats = talks
             .iter()
             .filter(|talk| talk.is_chat() && talk.persona_of(owner) == Some(id));
@@ -129,7 +129,7 @@ impl Talks {
                 persona: Some(PersonaChoice::Themselves),
                 ..TalkChange::default()
             };
-            self.change_room(owner, chat.id, change).await?;
+            self.change_chat(chat, change).await?;
         }
 
         let is_deleted = self.store.delete_persona(owner, id).await?;

@@ -86,7 +86,7 @@ impl<'a> RoomPlanner<'a> {
         names: &[String],
     ) -> TalkResult<Vec<NamedCharacter>> {
         // Another process may have just created them.
-        self.talks.rooms()?.look_for_newcomers().await;
+        self.talks.chats()?.look_for_newcomers().await;
         let world = self.talks.world_of_talks(world.name.as_str())?;
         room_settings(&world)?;
 
@@ -248,7 +248,7 @@ impl<'a> RoomPlanner<'a> {
         }
 
         let found = self.cast_members(world, wanted);
-        let Some(rooms) = &self.talks.rooms else {
+        let Some(chat) = &self.talks.chats else {
             return Ok(found);
         };
         if found.len() == wanted.len() {
@@ -256,7 +256,7 @@ impl<'a> RoomPlanner<'a> {
         }
 
         // Another process may have just created the missing ones.
-        rooms.look_for_newcomers().await;
+        chat.look_for_newcomers().await;
         let refreshed = self.talks.worlds.get(&world.name);
         Ok(match refreshed {
             Some(world) => self.cast_members(&world, wanted),

@@ -153,8 +153,10 @@ impl Talks {
             .await?;
 
         let disconnecting = async {
-            if let Some(rooms) = &self.rooms {
-                rooms.announce_gone(&loaded.deleted_talks).await;
+            if let Some(chats) = &self.chats {
+                for chat in &loaded.deleted_chats {
+                    chats.disconnect_all(*chat).await;
+                }
             }
         };
         // Other processes may be unaware of the change for `FACTS_FRESH_FOR`.
@@ -177,20 +179,18 @@ impl Talks {
 
     /// Charges for the size of a save that has been written or loaded.
     async fn charge_for_save(&self, account: Uuid, bytes: u32) {
-        if let Some(rooms) = &self.rooms {
+        if let Some(chats) = &self.chats {
             // The work is done. If it has used up the allowance, it is the next save or load that is refused.
-            let _ = rooms
-                .0
-                .quota
-                .take_for_copy(allowance_for_saves(account), bytes.into())
+            let _ = chats
+                .count_import(allowance_for_saves(account), bytes.into())
                 .await;
         }
     }
 
     /// Counts a request against the person's limit of lines.
-    pub async fn count_as_line(&self, account: Uuid) -> TalkResult<()> {
-        match &self.rooms {
-            Some(rooms) => Ok(rooms.0.quota.take(account).await?),
+    pub(crate) async fn count_as_line(&self, account: Uuid) -> TalkResult<()> {
+        match &self.chats {
+            Some(chats) => Ok(chats.count_line(account).await?),
             None => Ok(()),
         }
     }

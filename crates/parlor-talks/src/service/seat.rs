@@ -7,13 +7,14 @@ use crate::{CastView, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::CastCircle;
 use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
-use parlor_model::{MessageId, Slug};
+use parlor_model::{MessageId, Slug, TalkKind};
 use parlor_ports::PortError;
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::connection::TalkSlot;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::line::SentRoomLine;
+use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
 
 /// What a subscriber asks for.
@@ -27,9 +28,10 @@ pub enum SeatRequest {
 /// Its holder must call [`Self::leave`] or [`Self::step_out`] at the end.
 pub struct TalkSeat {
     pub(crate) talks: Talks,
-    /// The talk, as the subscriber has named it.
-    pub(crate) named: TalkRef,
+    pub(crate) kind: TalkKind,
     pub(crate) world: Slug,
+    /// See [`Talk::partner`].
+    pub(crate) partner: Option<Slug>,
     pub(crate) visitor: Visitor,
     pub(crate) slot: TalkSlot,
 }
@@ -39,14 +41,12 @@ impl TalkSeat {
         self.slot
     }
 
-    pub fn is_in_chat(&self) -> bool {
-        self.partner().is_some()
+    pub fn kind(&self) -> TalkKind {
+        self.kind
     }
 
-    /// See [`Talk::partner`].
-    fn partner(&self) -> Option<Slug> {
-        let talk = self.talks.rooms().ok()?.held(self.slot.talk)?;
-        talk.partner().cloned()
+    fn port(&self) -> TalkResult<&dyn TalkPort> {
+        self.talks.port(self.kind())
     }
 
     fn check_may_edit(&self) -> TalkResult<()> {
@@ -56,7 +56,7 @@ impl TalkSeat {
     /// False once a chat's character is hidden from the person. If the character has left the cast, saying a line
     /// reports that.
     pub fn may_meet(&self) -> bool {
-        let Some(partner) = &self.partner() else {
+        let Some(partner) = &self.partner else {
             return true;
         };
         self.talks
@@ -67,7 +67,7 @@ impl TalkSeat {
             .is_none_or(|character| CastView::of(&self.visitor).may_see(character))
     }
 
-    /// Says a line. Returns the stored line if it is a duplicate.
+    /// Says a line. Returns the stored line if it is a duplicate. A new line may or may not be returned.
     pub async fn say(&self, line: SentRoomLine) -> TalkResult<Option<NamedTalkLine>> {
         if line.actions.is_some() {
             self.check_may_edit()?;
@@ -75,8 +75,7 @@ impl TalkSeat {
         let parts = &self.talks.parts;
         // The time is taken first, because the answer may be stored before this call goes on.
         let now = parts.clock().now();
-        let stored = self.talks.rooms()?.say(self.slot, line).await;
-        let stored = stored.map_err(|error| self.named.as_named(error))?;
+        let stored = self.port()?.say(self.slot, &self.visitor, line).await?;
         // A duplicate counts at the time of its original.
         let at = stored.as_ref().map_or(now, |stored| stored.line.at);
         parts
@@ -89,15 +88,8 @@ impl TalkSeat {
         if !is_play(&command) {
             self.check_may_edit()?;
         }
-
-        // Any other subscription outlasts an invitation.
-        let talk = if self.slot.only_chat {
-            self.named
-        } else {
-            self.slot.talk.into()
-        };
-        let outcome = self.talks.command(&self.visitor, talk, command).await;
-        outcome.map_err(|error| self.named.as_named(error))
+        let talk = TalkRef::new(self.slot.talk, self.kind());
+        self.talks.command(&self.visitor, talk, command).await
     }
 
     /// Adds an event to the person's own talk as narration, and returns the request that makes a character react to it.
@@ -119,9 +111,7 @@ impl TalkSeat {
 
         // Checked first, because the event stays even if nobody reacts to it.
         let runtime = self.talks.parts.runtime(&talk.world);
-        let rules = runtime
-            .as_ref()
-            .and_then(|runtime| runtime.engine.rules_for(talk));
+        let rules = runtime.as_ref().and_then(|runtime| runtime.engine.rooms());
         if let Some((rules, who)) = rules.zip(event.to.first()) {
             find_seat(rules, talk, who)?;
         }
@@ -137,8 +127,7 @@ impl TalkSeat {
         self.talks.count_as_line(self.slot.account).await?;
         let bytes = line.text.len() as u64;
         self.talks.storage().admit(self.slot.account, bytes).await?;
-        self.talks
-            .rooms()?
+        self.port()?
             .narrate(talk.id, line, &CastCircle::everybody())
             .await?;
         Ok(SeatRequest::Command(TalkCommand::GoOn {
@@ -190,7 +179,7 @@ impl TalkSeat {
         if let Some(said) = self.say(line).await? {
             return Ok(said.line);
         }
-        let stored = self.talks.store.room_line(talk.id, id).await?;
+        let stored = self.talks.store.talk_line(talk, id).await?;
         stored.ok_or(TalkError::UnknownLine(id))
     }
 
@@ -205,20 +194,20 @@ impl TalkSeat {
 
     /// Asks for the lines that a room has withheld.
     pub(crate) async fn confirm(&self) -> TalkResult<()> {
-        self.talks.rooms()?.confirm(self.slot).await
+        self.port()?.confirm(self.slot).await
     }
 
     /// Ends the subscription.
     pub async fn leave(&self) {
-        if let Ok(rooms) = self.talks.rooms() {
-            rooms.leave(self.slot, false).await;
+        if let Ok(port) = self.port() {
+            port.leave(self.slot).await;
         }
     }
 
     /// Ends a subscription that another may soon follow, such as that of one request.
     pub async fn step_out(&self) {
-        if let Ok(rooms) = self.talks.rooms() {
-            rooms.leave(self.slot, true).await;
+        if let Ok(port) = self.port() {
+            port.step_out(self.slot).await;
         }
     }
 }

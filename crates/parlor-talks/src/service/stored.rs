@@ -15,7 +15,7 @@ use uuid::Uuid;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TalkRef {
     pub id: ConversationId,
-    /// If this is set, a talk of the other kind counts as unknown.
+    /// If this is set, a talk of the other kind counts as unknown, and no lookup is needed to change the talk.
     pub kind: Option<TalkKind>,
 }
 
@@ -27,7 +27,7 @@ impl From<ConversationId> for TalkRef {
 
 impl From<&Talk> for TalkRef {
     fn from(talk: &Talk) -> Self {
-        Self::new(talk.id, talk.kind())
+        Self::new(talk.id, talk.kind)
     }
 }
 
@@ -35,22 +35,6 @@ impl TalkRef {
     pub fn new(id: ConversationId, kind: TalkKind) -> Self {
         let kind = Some(kind);
         Self { id, kind }
-    }
-
-    pub fn chat(id: ConversationId) -> Self {
-        Self::new(id, TalkKind::Chat)
-    }
-
-    pub(crate) fn names_chat(self) -> bool {
-        self.kind == Some(TalkKind::Chat)
-    }
-
-    /// Words the engine's error for an unknown talk in the way that the caller has named it.
-    pub(crate) fn as_named(self, error: TalkError) -> TalkError {
-        match error {
-            TalkError::UnknownRoom | TalkError::UnknownTalk(_) => self.unknown_error(),
-            other => other,
-        }
     }
 
     pub(crate) fn unknown_error(self) -> TalkError {
@@ -96,9 +80,7 @@ impl LinePage {
 impl Talks {
     /// The talk with this id, whoever it belongs to. The owner of a chat may lack their name.
     pub async fn load(&self, talk: TalkRef) -> PortResult<Option<Talk>> {
-        let found = self.store.room(talk.id).await?;
-        let Some(found) = found.filter(|found| talk.kind.is_none_or(|kind| kind == found.kind()))
-        else {
+        let Some(found) = self.store.talk(talk.id, talk.kind).await? else {
             return Ok(None);
         };
         self.refresh_unknown_casts(std::slice::from_ref(&found))
@@ -117,7 +99,9 @@ impl Talks {
     /// The talk with this id and all its names, if the person has a seat in it.
     pub async fn find(&self, account: Uuid, talk: TalkRef) -> TalkResult<Talk> {
         let mut found = self.load_for(account, talk).await?;
-        RoomRules::tell_apart(&mut found);
+        if !found.is_chat() {
+            RoomRules::tell_apart(&mut found);
+        }
         fill_in_owner_name(&*self.store, &mut found).await?;
         Ok(found)
     }
@@ -125,12 +109,12 @@ impl Talks {
     /// Corrects the kind under which a person names a talk. Their own chat may be named as a room, and the room that it
     /// has become as a chat.
     pub async fn locate(&self, account: Uuid, named: TalkRef) -> TalkResult<TalkRef> {
-        if named.kind.is_none() {
-            return Ok(named);
-        }
-
-        let found = self.store.room(named.id).await?;
-        match found.filter(|found| Some(found.kind()) != named.kind) {
+        let other_kind = match named.kind {
+            Some(TalkKind::Chat) => TalkKind::Room,
+            Some(TalkKind::Room) => TalkKind::Chat,
+            None => return Ok(named),
+        };
+        match self.store.talk(named.id, Some(other_kind)).await? {
             None => Ok(named),
             Some(talk) if talk.owner == account && (talk.is_chat() || talk.began_as_chat()) => {
                 Ok(TalkRef::from(&talk))
@@ -148,6 +132,18 @@ impl Talks {
         Ok(rooms)
     }
 
+    /// The kind of a talk. It is looked up only if the caller hasn't named it.
+    pub(crate) async fn kind_of(&self, talk: TalkRef) -> TalkResult<TalkKind> {
+        match talk.kind {
+            Some(kind) => Ok(kind),
+            None => Ok(self
+                .load(talk)
+                .await?
+                .ok_or_else(|| talk.unknown_error())?
+                .kind),
+        }
+    }
+
     /// Refreshes the casts if a character in one of these talks is unknown. Another process may just have created it.
     pub(crate) async fn refresh_unknown_casts(&self, talks: &[Talk]) {
         let has_unknown = talks.iter().any(|talk| {
@@ -157,7 +153,7 @@ impl Talks {
                     && characters.any(|character| world.character(&character.slug).is_none())
             })
         });
-        if has_unknown && let Some(service) = &self.rooms {
+        if has_unknown && let Some(service) = &self.chats {
             service.look_for_newcomers().await;
         }
     }
@@ -178,7 +174,7 @@ impl Talks {
         page: LinePage,
     ) -> TalkResult<Vec<NamedTalkLine>> {
         let filter = page.heard_by(talk, reader)?;
-        Ok(talk.named_lines(self.store.room_lines(filter).await?))
+        Ok(talk.named_lines(self.store.talk_lines(talk, filter).await?))
     }
 
     /// Like [`Self::lines`], but returns `None` if the page is much larger than most. No more than that is read.
@@ -189,7 +185,7 @@ impl Talks {
         page: LinePage,
     ) -> TalkResult<Option<Vec<NamedTalkLine>>> {
         let mut filter = page.heard_by(talk, reader)?.in_pieces();
-        let lines = self.store.room_lines(filter).await?;
+        let lines = self.store.talk_lines(talk, filter).await?;
 
         // A page that is not full has either reached the end of the talk, or been cut at the size limit. It was cut if
         // one more line can be read beyond it.
@@ -203,7 +199,7 @@ impl Talks {
             }
             let may_have_more = filter.after + 1 < filter.before.min(talk.state.lines + 1);
             filter.limit = 1;
-            if may_have_more && !self.store.room_lines(filter).await?.is_empty() {
+            if may_have_more && !self.store.talk_lines(talk, filter).await?.is_empty() {
                 return Ok(None);
             }
         }
@@ -220,14 +216,19 @@ impl Talks {
         Ok(parlor_memory::withheld_reasons(&self.parts.memory, talk, reader, lines).await?)
     }
 
-    /// A page of all of a talk's lines, whoever heard them.
+    /// A page of all of a talk's lines, whoever heard them. A chat that has just become a room is read there.
     pub async fn all_lines(&self, talk: &Talk, page: LinePage) -> PortResult<Vec<TalkLine>> {
-        self.store.room_lines(page.in_talk(talk.id)).await
+        let filter = page.in_talk(talk.id);
+        let lines = self.store.talk_lines(talk, filter).await?;
+        if lines.is_empty() && talk.is_chat() {
+            return self.store.room_lines(filter).await;
+        }
+        Ok(lines)
     }
 
     /// One of a talk's lines, whoever heard it.
     pub async fn line(&self, talk: &Talk, id: MessageId) -> PortResult<Option<TalkLine>> {
-        self.store.room_line(talk.id, id).await
+        self.store.talk_line(talk, id).await
     }
 
     /// A page of what characters have told others of a person's lines, each with the id of the line that it goes back to.
@@ -241,7 +242,7 @@ impl Talks {
         filter.gossip_about = Some(about);
 
         let mut traced = Vec::new();
-        for gossip in self.store.room_lines(filter).await? {
+        for gossip in self.store.talk_lines(talk, filter).await? {
             // Follow the chain of gossip back to the line that started it.
             let mut origin = None;
             let mut cause = gossip.passes_on;

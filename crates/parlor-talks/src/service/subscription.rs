@@ -1,11 +1,12 @@
 //! A person's subscription to a talk: the lines that they have missed, and then everything that happens in it.
 
-use crate::rooms::Arrival;
 use crate::talk::catching_up::CatchUpPermit;
 use crate::{AwaitedAnswer, TalkRef, TalkSeat, Talks};
 use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk};
+use parlor_model::{MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
+use parlor_services::chat::{JoinRequest, SessionChoice};
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::connection::{MissedLines, TalkConnection, TalkUpdate};
 use parlor_services::talk::error::TalkResult;
@@ -14,6 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
+use uuid::Uuid;
 
 /// A subscription that its room had presumed lost is confirmed once the subscriber has sent nothing for this long. By
 /// then, a process that was frozen has read any `leave` or end of the connection that arrived meanwhile.
@@ -78,7 +80,7 @@ pub enum SubscriptionEvent {
 impl Talks {
     /// Subscribes a person to one of their talks. They first get the lines that come `after` the last one that they
     /// have, if they name one. With `wants_pieces`, answers also arrive while they are being written. Also returns the
-    /// talk as it is at that moment. If `talk` names a chat, the subscription ends when that becomes a table.
+    /// talk as it is at that moment.
     pub async fn subscribe(
         &self,
         visitor: Visitor,
@@ -86,32 +88,72 @@ impl Talks {
         after: Option<LastLine>,
         wants_pieces: bool,
     ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
-        let arrival = Arrival {
-            visitor: &visitor,
-            after,
-            wants_pieces,
-            only_chat: talk.names_chat(),
+        // A room checks the seat itself when somebody connects, so it need not be read here.
+        let found = match talk.kind {
+            Some(TalkKind::Room) => None,
+            _ => Some(self.load_for(visitor.account, talk).await?),
+        };
+        let chat_with_partner = found
+            .as_ref()
+            .and_then(|chat| Some((chat, chat.partner()?)));
+        // Only a chat has a partner, so any other talk is a room.
+        let Some((chat, partner)) = chat_with_partner else {
+            let connection = self
+                .rooms()?
+                .connect(&visitor, talk.id, after, wants_pieces)
+                .await?;
+            return Ok(self.subscription(visitor, connection));
         };
 
-        // Boxed, or every socket's task would have space for connecting.
-        let connected = Box::pin(self.rooms()?.connect(talk.id, arrival)).await;
-        let connection = connected.map_err(|error| talk.as_named(error))?;
+        let after = match after {
+            Some(LastLine::Id(id)) => Some(id),
+            Some(LastLine::Order(order)) => Some(self.last_id_through(chat, order).await?),
+            None => None,
+        };
+        let request = JoinRequest {
+            visitor,
+            world: chat.world.clone(),
+            character: partner.clone(),
+            choice: SessionChoice::Resume {
+                session: chat.id,
+                after,
+            },
+            wants_pieces,
+        };
+        self.subscribe_to_chat(request).await
+    }
 
-        Ok(self.subscription(visitor, talk, connection))
+    /// The id of a talk's last line up to an order. Before its first line, that is an id which no line has.
+    async fn last_id_through(&self, talk: &Talk, order: u32) -> PortResult<MessageId> {
+        let filter = TalkLineFilter {
+            limit: 1,
+            ..TalkLineFilter::last_piece(talk.id, 0, order)
+        };
+        let line = self.store.talk_lines(talk, filter).await?.pop();
+        Ok(line.map_or(MessageId(Uuid::nil()), |line| line.id))
+    }
+
+    pub(crate) async fn subscribe_to_chat(
+        &self,
+        request: JoinRequest,
+    ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
+        let visitor = request.visitor.clone();
+        let joined = self.chats()?.join(request).await?;
+        Ok(self.subscription(visitor, joined.connection))
     }
 
     /// Wraps an open connection as a subscription, and returns it with the talk as it was on connecting.
-    pub(super) fn subscription(
+    fn subscription(
         &self,
         visitor: Visitor,
-        named: TalkRef,
         connection: TalkConnection,
     ) -> (Arc<Talk>, TalkSubscription) {
         let talk = connection.room.clone();
         let seat = TalkSeat {
             talks: self.clone(),
-            named,
+            kind: talk.kind,
             world: talk.world.clone(),
+            partner: talk.partner().cloned(),
             visitor,
             slot: connection.slot,
         };
@@ -144,7 +186,7 @@ impl TalkSubscription {
                     .acquire(self.seat.slot().account)
                     .await;
             }
-            let piece = talks.store.room_lines(*filter).await?;
+            let piece = talks.store.talk_lines(&backlog.talk, *filter).await?;
             if let Some(last) = piece.last() {
                 filter.after = last.order;
                 return Ok(piece

@@ -34,7 +34,7 @@ pub struct TracedTalk {
 impl TalkTracer<'_> {
     /// Returns `None` if the talk is gone.
     pub async fn trace(&self, id: ConversationId) -> PortResult<Option<TracedTalk>> {
-        let Some(mut talk) = self.store.room(id).await? else {
+        let Some(mut talk) = self.store.talk(id, None).await? else {
             return Ok(None);
         };
         let is_chat = talk.is_chat();
@@ -50,7 +50,7 @@ impl TalkTracer<'_> {
             }
         }
         Ok(Some(TracedTalk {
-            kind: talk.kind(),
+            kind: talk.kind,
             length: talk.state.lines,
             lines,
         }))
@@ -76,7 +76,7 @@ impl TalkTracer<'_> {
         let mut wanted = HashMap::new();
         let mut links = Vec::new();
         while filter.after < talk.state.lines {
-            let piece = self.store.room_lines(filter).await?;
+            let piece = self.store.talk_lines(talk, filter).await?;
             filter.after = piece.last().map_or(talk.state.lines, |line| line.order);
             for line in piece {
                 links.extend(line.passes_on.map(|cause| (line.id, cause)));
@@ -100,7 +100,7 @@ impl TalkTracer<'_> {
         for id in carriers {
             let line = match wanted.remove(&id) {
                 Some(line) => Some(line),
-                None => self.store.room_line(talk.id, id).await?,
+                None => self.store.talk_line(talk, id).await?,
             };
             found.extend(line.map(|line| talk.named(line)));
         }

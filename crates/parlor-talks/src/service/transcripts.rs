@@ -1,7 +1,7 @@
 //! Imports a chat or a group chat as history.
 
 use super::imported_lines::{earlier_personas, imported_lines};
-use crate::rooms::new_chat;
+use crate::chat::import::ImportedChat;
 use crate::service::planner::{NamedCharacter, RoomPlanner, of_cast};
 use crate::talk::imported::{ImportedDates, ImportedLine};
 use crate::{ChatPartner, TalkRef, Talks};
@@ -63,7 +63,7 @@ impl Talks {
         if self.storage().is_operator(owner.account) {
             return Ok(());
         }
-        self.count_as_line(owner.account).await
+        self.chats()?.count_line(owner.account).await
     }
 
     /// The talk that an earlier import with this digest has become, however it has changed since.
@@ -145,11 +145,7 @@ impl Talks {
             .map(|line| line.bytes() as u64 + u64::from(BRANCH_BYTES_PER_LINE))
             .sum();
         if !self.storage().is_operator(owner.account) {
-            self.rooms()?
-                .0
-                .quota
-                .take_for_copy(owner.account, bytes)
-                .await?;
+            self.chats()?.count_import(owner.account, bytes).await?;
         }
 
         let lines =
@@ -193,8 +189,16 @@ impl Talks {
                 return talks.rooms()?.import(&owner, id, new, lines, dates).await;
             }
 
-            let chat = new_chat(id, (&partner.world, &partner.character), &owner, setup, now);
-            talks.rooms()?.import_chat(chat, lines, dates).await
+            let chat = ImportedChat {
+                id,
+                owner: &owner,
+                world,
+                character: &partner.character,
+                setup,
+                now,
+                dates,
+            };
+            Ok(talks.with_current_cast(chat.store(&*talks.store, lines).await?))
         })
         .await
     }

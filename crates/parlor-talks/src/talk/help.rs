@@ -23,7 +23,7 @@ pub(crate) async fn count_for_line(
 }
 
 /// Adds to a refusal the help that the line would have been shown with, had it been stored with these marks.
-pub(crate) async fn with_refusal(
+pub(super) async fn with_refusal(
     parts: &TalkParts,
     world: &World,
     text: &str,

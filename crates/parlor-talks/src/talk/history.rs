@@ -1,4 +1,6 @@
 //! The recent lines of a talk that go into a character's prompt. Older lines are only recalled.
+//!
+//! Chats and rooms read a [`HistorySpan`] from their tables; all that is decided about it is decided here.
 
 use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::GENTLE_ROOM_LINES;

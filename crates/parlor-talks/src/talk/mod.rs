@@ -1,17 +1,17 @@
-//! What a talk needs wherever it is held: writing an answer, care, quotas and listeners.
+//! What chats and rooms have in common.
 
-pub(crate) mod announcement;
+pub(crate) mod accept;
 pub(crate) mod answer;
 mod bulk;
 mod card_work;
 mod care_reader;
 pub(crate) mod catching_up;
+pub(crate) mod commands;
 pub(crate) mod guests;
 pub(crate) mod help;
 pub(crate) mod history;
 pub mod hub;
 pub(crate) mod imported;
-pub(crate) mod pace;
 pub mod parts;
 pub(crate) mod prompt_view;
 pub mod quota;

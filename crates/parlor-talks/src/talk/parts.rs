@@ -1,11 +1,9 @@
 //! What all talks of a process share.
 
-use super::announcement::Announcement;
 use super::card_work::CardWork;
 use crate::talk::bulk::BulkJobs;
 use crate::talk::care_reader::CareReader;
 use crate::talk::catching_up::CatchUpLimit;
-use crate::talk::room_turn::cached_lines::CachedLines;
 use crate::talk::storage::StorageQuota;
 use parlor_memory::MemoryParts;
 use parlor_model::process::cached::DataCache;
@@ -13,8 +11,7 @@ use parlor_model::{Clock, Slug};
 use parlor_ports::store::TalkStore;
 use parlor_runtime::{ProcessRuntime, WorldRuntime};
 use parlor_services::worlds::Worlds;
-use std::sync::{Arc, OnceLock};
-use tokio::sync::mpsc;
+use std::sync::Arc;
 
 /// What is needed to accept and answer a line. A process has one of these.
 pub struct TalkParts {
@@ -22,13 +19,10 @@ pub struct TalkParts {
     store: Arc<dyn TalkStore>,
     pub memory: Arc<MemoryParts>,
     pub(crate) care: CareReader,
-    pub(crate) lines: CachedLines,
     pub(crate) bulk: BulkJobs,
     pub(crate) cards: CardWork,
     pub(crate) catching_up: CatchUpLimit,
     pub storage: StorageQuota,
-    /// Set once the process holds talks.
-    pub(crate) announcer: OnceLock<mpsc::Sender<Announcement>>,
 }
 
 impl TalkParts {
@@ -43,12 +37,10 @@ impl TalkParts {
             store: process.store().clone(),
             memory: Arc::new(MemoryParts::new(process.clone())),
             care: CareReader::default(),
-            lines: CachedLines::new(&process.data_cache),
             bulk: BulkJobs::default(),
             cards: CardWork::default(),
             catching_up: CatchUpLimit::default(),
             storage: StorageQuota::new(process.store().clone(), quota_bytes),
-            announcer: OnceLock::new(),
             process,
         })
     }

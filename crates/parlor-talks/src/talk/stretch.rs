@@ -22,7 +22,7 @@ pub(crate) struct IncomingLine<'a> {
     pub(crate) text: &'a str,
     /// The characters of the talk.
     pub(crate) cast: &'a [Arc<Character>],
-    /// Whether the line is part of a story. `None` leaves that to the world and the cast.
+    /// Whether the line is part of a story. For a new line of a chat it is `None`, and the store is asked.
     pub(crate) is_story: Option<bool>,
 }
 
@@ -50,12 +50,10 @@ pub(crate) async fn mark(
     world: &World,
     line: IncomingLine<'_>,
 ) -> PortResult<MarkedLine> {
-    let mut context = parts
-        .care
-        .read(parts.store(), line.account, line.talk)
-        .await?;
+    let store = &**parts.store();
+    let mut context = parts.care.read(store, line.account, line.talk).await?;
     let earlier: Vec<_> = context.earlier_lines.iter().map(String::as_str).collect();
-    let is_story = world.is_story_with(line.cast, line.is_story);
+    let is_story = world.is_story_with(line.cast, line.is_story.or(context.is_story));
     let pain = if is_story {
         pain_in_story(parts, world, line, &earlier)
     } else {
@@ -166,7 +164,7 @@ fn is_danger(found: &SentencePain) -> bool {
 }
 
 /// The mark that a line has after an edit: that of its old words stays, and new words count as said now.
-pub(crate) async fn mark_changed(
+pub(super) async fn mark_changed(
     parts: &TalkParts,
     talk: &Talk,
     line: &TalkLine,

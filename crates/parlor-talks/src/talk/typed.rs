@@ -8,7 +8,7 @@ use parlor_services::talk::error::TalkError;
 /// The entry points bound the size of a line as it is typed. This bounds what names add to it.
 const ADDED_BYTES_MAX: usize = 4_096;
 
-/// False if [`fill_in_names`] would leave the text as it is.
+/// False if [`fill_in_names`] would leave the text as it is. This spares a chat building a [`Talk`] for every line.
 pub(crate) fn may_have_names(text: &str) -> bool {
     text.contains("{{")
 }

@@ -1,6 +1,5 @@
 //! Reads a player's values, and stores the lines that change them.
 
-use super::announcement::Announcement;
 use super::parts::TalkParts;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::{PlayerValues, PlaythroughChange, ValueRules, ValuedLine};
@@ -9,6 +8,8 @@ use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::room_store::RoomCommit;
+use parlor_ports::session_edits::LineReplacement;
+use parlor_ports::value_writes::Bounded;
 use parlor_services::talk::error::TalkResult;
 use parlor_services::worlds::Worlds;
 use uuid::Uuid;
@@ -92,27 +93,33 @@ impl TalkParts {
         Ok(())
     }
 
-    /// Commits changed lines in rooms of one world, and tells the processes that hold them. Returns false if another change came first.
+    /// Replaces a line of a chat. Returns the copies in branches that changed with it, or `None` if the line has
+    /// changed meanwhile. A deletion always checks the values, because a copy may change a value even if the line
+    /// doesn't.
+    pub(crate) async fn replace_line(
+        &self,
+        replacement: &LineReplacement,
+        rules: &ValueRules,
+    ) -> PortResult<Bounded<Option<Vec<LineReplacement>>>> {
+        let line = &replacement.line;
+        if line.changes.deleted
+            || ValuedLine::new(replacement.session, line.at, &line.changes).changes_values()
+        {
+            return self.store().replace_with_values(replacement, rules).await;
+        }
+        self.store().replace_line(replacement).await.map(Ok)
+    }
+
+    /// Commits changed lines in rooms of one world. Returns false if another change came first.
     pub(crate) async fn commit_edits(&self, commits: Vec<RoomCommit>) -> TalkResult<bool> {
         let Some(first) = commits.first() else {
             return Ok(true);
         };
         let rules = rules_of(self.worlds(), &first.room.world);
-        let announcements: Vec<_> = commits
-            .iter()
-            .map(|commit| Announcement::of(&commit.room, &commit.lines))
-            .collect();
-
         let committed = self
             .store()
             .commit_with_values(commits, Vec::new(), &rules)
             .await??;
-        if committed {
-            for announcement in announcements {
-                self.announce(announcement).await;
-            }
-        }
-
         Ok(committed)
     }
 }

@@ -2,10 +2,11 @@
 
 use super::fixture::slug;
 use super::rooms::{line, room_of_both};
-use super::sessions::{add_lines, ann, at, begun, ben, chat_line, id};
+use super::sessions::{ann, append, at, begun, ben, id, told};
 use parlor_model::AccountId;
 use parlor_model::talks::talk::TalkLine;
 use parlor_ports::playthroughs::{NewSave, WorldPlayer};
+use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use serde_json::Value;
 use std::sync::Arc;
@@ -17,10 +18,11 @@ fn long_text() -> String {
     "\u{436}".repeat(TEXT_BYTES / 2)
 }
 
-fn long_line(chat: u32, order: u32) -> TalkLine {
-    TalkLine {
+fn long_line(session: u32, order: u32) -> NewLine {
+    NewLine {
         text: long_text(),
-        ..chat_line(chat, order)
+        event: None,
+        ..told(session, order)
     }
 }
 
@@ -38,7 +40,7 @@ pub async fn all_that_an_account_stores_counts_towards_its_size(store: Arc<dyn S
     assert_eq!(store.stored_bytes(ann()).await, Ok(0));
     begun(&store, 2, ann()).await;
     begun(&store, 3, ben()).await;
-    add_lines(&store, 2, [long_line(2, 1)]).await;
+    append(&store, vec![long_line(2, 1)]).await;
     assert_eq!(texts_stored(&store).await, [1, 0]);
 
     let player = WorldPlayer {
@@ -70,15 +72,19 @@ pub async fn all_that_an_account_stores_counts_towards_its_size(store: Arc<dyn S
     assert_eq!(texts_stored(&store).await, [0, 0]);
 }
 
-/// Nobody else's chats are deleted.
-pub async fn many_large_chats_are_all_deleted_with_the_account(store: Arc<dyn Store>) {
-    for (chat, owner) in (1..).zip([ann(), ann(), ben(), ann(), ann(), ann()]) {
-        begun(&store, chat, owner).await;
-        add_lines(&store, chat, (1..=12).map(|order| long_line(chat, order))).await;
+/// Sessions that are too large for one transaction are all deleted and reported, and nobody else's are.
+pub async fn many_large_sessions_are_all_deleted(store: Arc<dyn Store>) {
+    for (session, owner) in (1..).zip([ann(), ann(), ben(), ann(), ann(), ann()]) {
+        begun(&store, session, owner).await;
+        append(
+            &store,
+            (1..=12).map(|order| long_line(session, order)).collect(),
+        )
+        .await;
     }
 
-    assert_eq!(store.delete_account(AccountId(ann())).await, Ok(true));
-    let left = store.room_revisions(&[1, 2, 3, 4, 5, 6].map(id)).await;
-    assert_eq!(left, Ok(vec![(id(3), 2)]));
+    let mut deleted = store.delete_sessions_of(ann()).await.expect("deleted");
+    deleted.sort();
+    assert_eq!(deleted, [1, 2, 4, 5, 6].map(id));
     assert_eq!(texts_stored(&store).await, [0, 12]);
 }

@@ -1,12 +1,13 @@
 //! Rules for the data stored alongside a session's lines: edits, memories, invitations and webhooks.
 
-use super::appends::append_line;
 use super::fixture::slug;
-use super::sessions::{ann, at, begun, chat_line, found, id, lines_of, say};
+use super::sessions::{ann, append, at, begun, id, told};
 use futures::future::join_all;
-use parlor_model::LineEdit;
+use parlor_model::talks::branch::{BRANCH_BYTES_PER_LINE, EditScope};
+use parlor_model::{LineEdit, SessionLine};
 use parlor_ports::invitations::digest;
 use parlor_ports::memories::{Acquaintance, PersonMemory, ReplacedText};
+use parlor_ports::session_edits::{LineReplacement, SessionBranch};
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::{Webhook, WebhookKind};
 use std::sync::Arc;
@@ -23,7 +24,8 @@ pub(super) fn anns() -> Acquaintance {
 /// Only one of several concurrent edits applies. Retracting text voids the summary, even one being written.
 pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
-    let line = say(&store, 1, 1..=1).await.remove(0);
+    let appended = append(&store, vec![told(1, 1)]).await;
+    let line = appended[0].line().expect("it is there");
     let memory = PersonMemory {
         summary: "She said line 1.".to_owned(),
         through: at(1),
@@ -37,20 +39,22 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
     );
     let before = store.memory(&anns()).await.expect("it can be read");
 
-    let mut chat = found(&store, 1).await;
-    chat.revision += 1;
-    chat.state.changes += 1;
-    let edits = [0, 1, 2, 3].map(|n| {
-        let edit = LineEdit::Replace(format!("edit {n}"));
-        [line.edited(&edit).expect("it can be edited")]
-    });
-    let done = join_all(edits.iter().map(|edit| store.commit_room(&chat, &[], edit))).await;
+    let edit = |n: u32| LineReplacement {
+        scope: EditScope::WithBranches,
+        session: id(1),
+        line: line
+            .edited(&LineEdit::Replace(format!("edit {n}")))
+            .expect("it can be edited"),
+        taken_back: Some(line.text.clone()),
+    };
+    let edits: Vec<_> = (0..4).map(edit).collect();
+    let done = join_all(edits.iter().map(|edit| store.replace_line(edit))).await;
     let made = edits
-        .into_iter()
+        .iter()
         .zip(done)
-        .filter(|(_, done)| *done == Ok(true));
-    let made: Vec<_> = made.flat_map(|(edit, _)| edit).collect();
-    assert_eq!(lines_of(&store, id(1)).await, made);
+        .filter(|(_, done)| *done == Ok(Some(Vec::new())));
+    let made: Vec<_> = made.map(|(edit, _)| edit.line.clone()).collect();
+    assert_eq!(store.session_lines(id(1), 0, 10).await, Ok(made));
     assert_eq!(
         store.memory(&anns()).await.map(|memory| memory.summary),
         Ok(String::new())
@@ -61,6 +65,61 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
             .await,
         Ok(false)
     );
+}
+
+/// A branch counts its lines anew, and its size is known before it is made.
+pub async fn a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back(store: Arc<dyn Store>) {
+    begun(&store, 1, ann()).await;
+    append(&store, (1..=4).map(|order| told(1, order)).collect()).await;
+    let read = async |n| {
+        store
+            .session_lines(id(n), 0, 9)
+            .await
+            .expect("they can be read")
+    };
+    let lines = read(1).await;
+    let deletion = |session, line: &SessionLine| LineReplacement {
+        scope: EditScope::WithBranches,
+        session: id(session),
+        line: line.edited(&LineEdit::Delete).expect("it is there"),
+        taken_back: Some(line.text.clone()),
+    };
+    assert_eq!(
+        store.replace_line(&deletion(1, &lines[1])).await,
+        Ok(Some(Vec::new()))
+    );
+    let bytes = lines[0].text.len() + lines[2].text.len() + 2 * BRANCH_BYTES_PER_LINE as usize;
+    assert_eq!(store.branch_bytes(id(1), 3).await, Ok(bytes as u64));
+
+    let branch = SessionBranch {
+        id: id(3),
+        source: id(1),
+        last: lines[2].clone(),
+        now: at(9),
+    };
+    for _ in 0..2 {
+        assert_eq!(store.branch_session(&branch).await, Ok(()));
+    }
+    let second = SessionLine {
+        order: 2,
+        ..lines[2].clone()
+    };
+    assert_eq!(read(3).await, [lines[0].clone(), second.clone()]);
+    let made = store.session(id(3)).await.ok().flatten();
+    assert_eq!(
+        made.map(|made| (made.owner, made.line_count)),
+        Some((ann(), 2))
+    );
+    assert_eq!(
+        store.replace_line(&deletion(3, &lines[0])).await,
+        Ok(Some(Vec::new()))
+    );
+    assert_eq!(
+        store.replace_line(&deletion(1, &lines[2])).await,
+        Ok(Some(vec![deletion(3, &second)]))
+    );
+    assert!(read(3).await.iter().all(|line| line.changes.deleted));
+    assert_eq!(read(1).await[0], lines[0]);
 }
 
 /// Only one of several concurrent callers gets the invitation.
@@ -86,7 +145,7 @@ pub async fn a_webhook_has_a_delivery_for_each_line_of_its_world(store: Arc<dyn 
         assert_eq!(store.add_webhook(&webhook).await, Ok(()));
     }
     begun(&store, 1, ann()).await;
-    append_line(&store, 1, chat_line(1, 1)).await;
+    append(&store, vec![told(1, 1), told(1, 1)]).await;
     let take = async |n, now| {
         let taken = store
             .take_deliveries(Uuid::from_u128(n), at(now), at(now + 10), 10)
@@ -115,7 +174,7 @@ pub async fn a_webhook_has_a_delivery_for_each_line_of_its_world(store: Arc<dyn 
             .collect::<Vec<_>>(),
         [(WebhookKind::Mood, 2)]
     );
-    assert_eq!(store.delete_room(id(1)).await, Ok(()));
+    assert_eq!(store.delete_session(id(1), ann()).await, Ok(true));
     let left = take(1, 99).await.into_iter().map(|one| one.kind);
     assert_eq!(Vec::from_iter(left), [WebhookKind::Deletion]);
 }

@@ -1,10 +1,9 @@
 //! Rules for the data stored about people, and that none of it is left once they are deleted.
 
-use super::appends::append_line;
 use super::companions::{
     at as then, attempt, begin, claim, decided, owner, people, runaway, world,
 };
-use super::sessions::{ann, at, begun, ben, chat_line, id};
+use super::sessions::{ann, append, at, begun, ben, id, told};
 use parlor_model::{AccountId, OutboxRow};
 use parlor_ports::bus::DeadLetter;
 use parlor_ports::companions::BulkOutcome;
@@ -81,8 +80,9 @@ pub async fn events_of_a_session_go_with_it(store: Arc<dyn Store>) {
     }
     let mut rows = Vec::new();
     for n in 1..=3 {
-        let row = append_line(&store, n, chat_line(n, 1)).await;
-        append_line(&store, n, chat_line(n, 2)).await;
+        let appended = append(&store, vec![told(n, 1), told(n, 3)]).await;
+        assert_eq!(appended.len(), 2);
+        let row = told(n, 1).event_row(1).expect("it is told of");
         let letter = DeadLetter {
             id: row.envelope.id.to_string(),
             world: row.envelope.world.clone(),
@@ -100,7 +100,7 @@ pub async fn events_of_a_session_go_with_it(store: Arc<dyn Store>) {
     let worlds = [rows[0].envelope.world.clone()];
     assert_eq!(store.outbox_depth(&worlds).await, Ok(3));
 
-    assert_eq!(store.delete_room(id(1)).await, Ok(()));
+    assert_eq!(store.delete_session(id(1), ann()).await, Ok(true));
     assert_eq!(store.outbox_depth(&worlds).await, Ok(2));
     assert_eq!(letters(&store, &rows[0]).await, [of(1), of(2)]);
     assert_eq!(store.delete_account(AccountId(ann())).await, Ok(true));

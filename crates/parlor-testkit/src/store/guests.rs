@@ -2,11 +2,11 @@
 
 use super::accounts::{account, hash, made};
 use super::rooms::{line, room_of_both};
-use super::sessions::{ann, at, begun, ben, found};
+use super::sessions::{ann, at, ben, session};
 use futures::future::join_all;
 use parlor_model::AccountId;
 use parlor_model::people::account::{Account, Username};
-use parlor_model::talks::talk::{PERSON_SEAT, Talk};
+use parlor_model::talks::talk::Talk;
 use parlor_ports::accounts::CreateResult;
 use parlor_ports::guests::GuestSpending;
 use parlor_ports::retention::UsedThing;
@@ -113,18 +113,20 @@ pub async fn a_guest_hands_sessions_and_seats_over(store: Arc<dyn Store>) {
     };
     let lines = [line(1, ann(), &[1, 11]), line(2, ben(), &[11, 1])];
     assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
-    begun(&store, 2, ann()).await;
+    let talk = session(1, ann());
+    assert_eq!(store.begin_session(&talk, at(9)).await, Ok(true));
 
     for from in [ben(), ann()] {
         assert_eq!(store.hand_over_guest(AccountId(from), &heir).await, Ok(()));
     }
     assert_eq!(store.delete_account(AccountId(ann())).await, Ok(true));
-    let chat = found(&store, 2).await;
-    assert_eq!(
-        (chat.owner, chat.seat_of(heir.id.0)),
-        (heir.id.0, Some(PERSON_SEAT))
-    );
-    assert_eq!(chat.chat.expect("it is a chat").username, "cleo");
+    let talk = store
+        .session(talk.id)
+        .await
+        .ok()
+        .flatten()
+        .expect("it is there");
+    assert_eq!((talk.owner, talk.username.as_str()), (heir.id.0, "cleo"));
     let room = store
         .room(room.id)
         .await

@@ -283,11 +283,11 @@ pub async fn a_notebook_expires_only_after_the_last_talk(store: Arc<dyn Store>) 
             .len()
     };
     assert_eq!(idle(now).await, 0, "she is connected");
-    assert_eq!(store.close_chat(chat, sessions::at(5)).await, Ok(true));
+    assert_eq!(store.close_session(chat, sessions::at(5)).await, Ok(true));
     assert_eq!([idle(sessions::at(5)).await, idle(now).await], [0, 1]);
     assert_eq!(store.expire_notebooks(now, 10).await, Ok(0));
     record_use(&store, ann(), chat, sessions::at(7)).await;
-    assert_eq!(store.delete_room(chat).await, Ok(()));
+    assert_eq!(store.delete_session(chat, ann()).await, Ok(true));
     assert_eq!(store.expire_notebooks(sessions::at(2), 10).await, Ok(0));
     assert_eq!(
         store.expire_notebooks(sessions::at(7), 10).await,
@@ -299,7 +299,7 @@ pub async fn a_notebook_expires_only_after_the_last_talk(store: Arc<dyn Store>) 
 }
 
 pub async fn idle_rooms_and_their_hosts_are_found(store: Arc<dyn Store>) {
-    sessions::begun(&store, 3, ann()).await;
+    sessions::begun(&store, 1, ann()).await;
     sessions::begun(&store, 2, sessions::ben()).await;
     let room = room_of_both(&store).await;
     let idle = async |before, after| {
@@ -338,8 +338,13 @@ pub async fn the_last_use_of_a_talk_never_moves_backwards(store: Arc<dyn Store>)
     let room = room_of_both(&store).await.id;
     let is_idle = async |talk, before| store.is_idle(talk, before).await.expect("a read");
 
-    let begun_at = sessions::found(&store, 3).await.created_at;
-    assert_eq!(store.close_chat(chat, day(-365)).await, Ok(true));
+    let begun_at = store
+        .session(chat)
+        .await
+        .expect("a read")
+        .expect("a chat")
+        .created_at;
+    assert_eq!(store.close_session(chat, day(-365)).await, Ok(true));
     assert!(!is_idle(chat, begun_at).await);
 
     for talk in [chat, room] {

@@ -15,7 +15,6 @@ mod account_size;
 mod accounts;
 mod acquaintances;
 mod admin;
-mod appends;
 mod belongings;
 mod catalogue;
 mod companions;
@@ -57,7 +56,6 @@ pub use account_size::*;
 pub use accounts::*;
 pub use acquaintances::*;
 pub use admin::*;
-pub use appends::*;
 pub use belongings::*;
 pub use catalogue::*;
 pub use companions::*;
@@ -210,25 +208,23 @@ macro_rules! store_conformance {
             a_loaded_save_has_its_lines_as_they_were
             a_summary_that_was_begun_before_loading_is_not_stored
             saves_keep_their_limits_and_go_with_the_account
-            a_chat_begins_once
-            a_chat_ends_with_the_account
-            a_chat_is_closed_once_and_reopened_by_a_lease
-            chats_whose_lease_ended_are_closed
-            each_append_of_a_batch_succeeds_or_fails_alone
+            a_session_begins_once
+            a_session_ends_with_the_account
+            a_session_is_closed_and_taken_up_again
+            sessions_whose_lease_ended_are_closed
+            lines_of_a_session_are_numbered_without_gap
             lines_added_by_many_at_once_get_a_number_each
-            of_two_appends_with_the_same_revision_the_first_is_written
-            an_append_writes_new_and_changed_members
+            a_line_again_adds_nothing
             a_line_is_told_of_in_the_same_transaction
-            lines_go_on_after_an_order_of_a_chat
-            chats_of_a_person_are_listed
+            lines_go_on_after_an_order_of_a_session
+            sessions_of_a_person_are_listed
             a_talk_reads_the_same_as_a_chat_and_as_a_room
-            talks_of_both_kinds_are_read_together_without_those_that_are_gone
-            chats_and_tables_are_listed_together_by_time
-            each_talk_of_a_long_list_has_the_last_line_that_the_person_heard
-            a_process_finds_its_own_turns_and_those_of_the_dead
-            a_chat_is_deleted_with_its_lines
+            the_pages_of_a_list_of_talks_have_the_rooms_and_then_the_chats
+            a_session_is_renamed_by_its_owner
+            sessions_are_deleted_by_their_owner
             care_contexts_come_in_the_order_of_the_request
             a_line_changes_once_for_each_revision
+            a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back
             past_lines_are_those_of_one_person_with_one_character
             embeddings_go_with_the_lines_of_a_chat
             long_lines_of_a_chat_can_be_measured_and_read_in_pieces
@@ -264,9 +260,8 @@ macro_rules! store_conformance {
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world
             a_line_keeps_all_its_marks_in_a_chat_and_in_a_room
-            a_chat_keeps_its_options_and_its_lineage
+            a_session_keeps_its_options_and_so_does_its_branch
             a_chat_becomes_a_room_once_with_all_its_lines
-            a_chat_that_has_lost_its_mark_is_a_table_in_every_way
             a_room_is_imported_once_with_all_its_lines
             a_summary_is_voided_by_what_is_taken_back_in_a_room
             a_webhook_has_deliveries_for_rooms_and_for_changes
@@ -298,7 +293,7 @@ macro_rules! store_conformance {
             a_lease_has_one_holder
             what_somebody_has_is_listed
             all_that_an_account_stores_counts_towards_its_size
-            many_large_chats_are_all_deleted_with_the_account
+            many_large_sessions_are_all_deleted
             events_of_a_session_go_with_it
             a_batch_goes_on_without_who_is_gone
             no_conversation_expires_while_it_is_under_way

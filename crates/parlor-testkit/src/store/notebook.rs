@@ -100,7 +100,7 @@ pub async fn what_was_recalled_is_kept_for_the_latest_answers_of_a_talk(store: A
         store.answer_recall(id(1), answer(1)).await,
         Ok(Some(recall(1)))
     );
-    assert_eq!(store.delete_room(id(1)).await, Ok(()));
+    assert_eq!(store.delete_session(id(1), ann()).await, Ok(true));
     assert_eq!(keep(1).await, Ok(()));
     assert_eq!(store.answer_recall(id(1), answer(1)).await, Ok(None));
 }

@@ -4,11 +4,14 @@ use super::acquaintances::anns;
 use super::fixture::slug;
 use super::room_memory::room;
 use super::rooms::line;
-use super::sessions::{add_lines, ann, at, begun, ben, chat_line, edit_line, id, say};
-use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::{AccountId, ConversationId, LineEdit};
+use super::sessions::{ann, append, at, begun, ben, id, told};
+use parlor_model::talks::branch::EditScope;
+use parlor_model::talks::talk::Talk;
+use parlor_model::{AccountId, ConversationId, LineEdit, TalkKind};
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
 use parlor_ports::room_store::TalkLineFilter;
+use parlor_ports::session_edits::LineReplacement;
+use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -22,7 +25,12 @@ fn all_of(talk: ConversationId) -> LineRange {
 }
 
 /// Stores embeddings of the first revision of these lines, and returns how many were taken.
-async fn embed(store: &Arc<dyn Store>, talk: ConversationId, orders: &[u32]) -> u32 {
+async fn embed(
+    store: &Arc<dyn Store>,
+    kind: TalkKind,
+    talk: ConversationId,
+    orders: &[u32],
+) -> u32 {
     let each = |&order| {
         (
             LineEmbeddings {
@@ -35,7 +43,7 @@ async fn embed(store: &Arc<dyn Store>, talk: ConversationId, orders: &[u32]) -> 
     };
     let embeddings: Vec<_> = orders.iter().map(each).collect();
     store
-        .save_embeddings("small", &embeddings)
+        .save_embeddings(kind, "small", &embeddings)
         .await
         .expect("they can be stored")
 }
@@ -55,7 +63,7 @@ async fn embedded(store: &Arc<dyn Store>, talk: ConversationId) -> Vec<u32> {
 pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dyn Store>) {
     for (n, owner) in [(1, ann()), (2, ann()), (3, ann()), (5, ben())] {
         begun(&store, n, owner).await;
-        say(&store, n, 1..=n).await;
+        append(&store, (1..=n).map(|order| told(n, order)).collect()).await;
     }
     let progress = async |limit, also| {
         store
@@ -93,7 +101,10 @@ pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dy
         },
         all_of(id(1)),
     ];
-    let lines = store.past_lines(&ranges).await.expect("they can be read");
+    let lines = store
+        .past_lines(TalkKind::Chat, &ranges)
+        .await
+        .expect("they can be read");
     assert!(lines.iter().all(|(_, line)| line.account == Some(ann())));
     let lines: Vec<_> = lines
         .iter()
@@ -104,17 +115,15 @@ pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dy
 
 pub async fn long_lines_of_a_chat_can_be_measured_and_read_in_pieces(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
-    let long = |order| TalkLine {
+    let long = |order| NewLine {
         text: "é".repeat(150_000),
-        ..chat_line(1, order)
+        ..told(1, order)
     };
-    add_lines(&store, 1, (1..=5).map(long)).await;
-    // A store may also count what it keeps beside each text.
-    let bytes = store
-        .past_bytes(&[all_of(id(1))])
-        .await
-        .expect("they can be measured");
-    assert!((1_500_000..1_502_000).contains(&bytes), "{bytes}");
+    append(&store, (1..=5).map(long).collect()).await;
+    assert_eq!(
+        store.past_bytes(TalkKind::Chat, &[all_of(id(1))]).await,
+        Ok(1_500_000)
+    );
 
     for (filter, orders) in [
         (TalkLineFilter::piece_after(id(1), 1), &[2, 3][..]),
@@ -122,12 +131,12 @@ pub async fn long_lines_of_a_chat_can_be_measured_and_read_in_pieces(store: Arc<
         (TalkLineFilter::last_piece(id(1), 3, 4), &[4]),
         (TalkLineFilter::first(id(1), 4), &[1, 2, 3, 4]),
     ] {
-        let piece = store.room_lines(filter).await;
+        let piece = store.matching_session_lines(filter).await;
         let piece = piece.expect("it can be read");
         assert_eq!(Vec::from_iter(piece.iter().map(|line| line.order)), orders);
     }
 
-    let chat = store.room(id(1)).await.expect("it can be read");
+    let chat = store.talk(id(1), None).await.expect("it can be read");
     let last = store.last_lines(chat.as_slice(), ann()).await;
     let last = last.expect("it can be read").into_iter().flatten();
     assert_eq!(
@@ -145,11 +154,14 @@ pub async fn a_later_line_in_another_chat_with_the_character_is_found(store: Arc
         (5, ben(), 50),
     ] {
         begun(&store, n, owner).await;
-        let line = TalkLine {
-            at: at(second),
-            ..chat_line(n, 1)
-        };
-        add_lines(&store, n, [line]).await;
+        append(
+            &store,
+            vec![NewLine {
+                at: at(second),
+                ..told(n, 1)
+            }],
+        )
+        .await;
     }
     assert_eq!(
         store.has_chatted_since(&anns(), at(20), id(1)).await,
@@ -164,35 +176,48 @@ pub async fn a_later_line_in_another_chat_with_the_character_is_found(store: Arc
 /// What was made of a line's earlier words is not stored. Another model has embedded nothing.
 pub async fn embeddings_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
-    let said = say(&store, 1, 1..=3).await;
-    assert_eq!(embed(&store, id(1), &[1, 2, 9]).await, 2);
+    let appended = append(&store, (1..=3).map(|order| told(1, order)).collect()).await;
+    assert_eq!(embed(&store, TalkKind::Chat, id(1), &[1, 2, 9]).await, 2);
     let world = slug("companions");
-    let lacking = |model| store.talks_to_embed(&world, model, ConversationId(Uuid::nil()), 9);
+    let lacking = |model| {
+        store.talks_to_embed(
+            TalkKind::Chat,
+            &world,
+            model,
+            ConversationId(Uuid::nil()),
+            9,
+        )
+    };
     assert_eq!(lacking("small").await, Ok(vec![(id(1), 1)]));
     assert_eq!(lacking("large").await, Ok(vec![(id(1), 3)]));
 
-    edit_line(
-        &store,
-        1,
-        &said[0],
-        &LineEdit::Add("Other words.".to_owned()),
-    )
-    .await;
-    assert_eq!(embed(&store, id(1), &[1]).await, 0);
+    let first = appended[0].line().expect("it is there");
+    let edit = LineReplacement {
+        scope: EditScope::WithBranches,
+        session: id(1),
+        line: first
+            .edited(&LineEdit::Add("Other words.".to_owned()))
+            .expect("it is there"),
+        taken_back: None,
+    };
+    store.replace_line(&edit).await.expect("it can be changed");
+    assert_eq!(embed(&store, TalkKind::Chat, id(1), &[1]).await, 0);
     assert_eq!(embedded(&store, id(1)).await, [2]);
     assert_eq!(
-        store.orders_to_embed(all_of(id(1)), "small", 9).await,
+        store
+            .orders_to_embed(TalkKind::Chat, all_of(id(1)), "small", 9)
+            .await,
         Ok(vec![3, 1])
     );
     let lines = store
-        .past_lines(&[all_of(id(1))])
+        .past_lines(TalkKind::Chat, &[all_of(id(1))])
         .await
         .expect("they can be read");
     assert_eq!(lines[0].1.changes.revision, 1);
     assert!(lines[0].1.changes.versions.is_empty());
 
-    assert_eq!(store.delete_room(id(1)).await, Ok(()));
-    assert_eq!(embed(&store, id(1), &[3]).await, 0);
+    assert_eq!(store.delete_session(id(1), ann()).await, Ok(true));
+    assert_eq!(embed(&store, TalkKind::Chat, id(1), &[3]).await, 0);
     assert!(embedded(&store, id(1)).await.is_empty());
 }
 
@@ -208,22 +233,30 @@ pub async fn embeddings_go_with_the_lines_of_a_room(store: Arc<dyn Store>) {
         line(3, ben(), &[11, 2]),
     ];
     assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
-    let read = store.past_lines(&[all_of(room.id)]).await;
+    let read = store.past_lines(TalkKind::Room, &[all_of(room.id)]).await;
     assert_eq!(
         read,
         Ok(lines.iter().map(|line| (room.id, line.clone())).collect())
     );
-    assert_eq!(embed(&store, room.id, &[1, 2, 3]).await, 3);
+    assert_eq!(embed(&store, TalkKind::Room, room.id, &[1, 2, 3]).await, 3);
 
     room.revision += 1;
     let deleted = lines[0].edited(&LineEdit::Delete).expect("it is there");
     assert_eq!(store.commit_room(&room, &[], &[deleted]).await, Ok(true));
-    assert_eq!(embed(&store, room.id, &[1]).await, 0);
+    assert_eq!(embed(&store, TalkKind::Room, room.id, &[1]).await, 0);
     assert_eq!(embedded(&store, room.id).await, [2, 3]);
-    let lacking = store.talks_to_embed(&room.world, "small", ConversationId(Uuid::nil()), 9);
+    let lacking = store.talks_to_embed(
+        TalkKind::Room,
+        &room.world,
+        "small",
+        ConversationId(Uuid::nil()),
+        9,
+    );
     assert_eq!(lacking.await, Ok(vec![(room.id, 1)]));
     assert_eq!(
-        store.orders_to_embed(all_of(room.id), "small", 9).await,
+        store
+            .orders_to_embed(TalkKind::Room, all_of(room.id), "small", 9)
+            .await,
         Ok(vec![1])
     );
 

@@ -1,12 +1,14 @@
 //! Rules of playthroughs and saves.
 
 use super::fixture::slug;
-use super::sessions::{add_lines, ann, at, begun, ben, chat_line, edit_line, id, lines_of, say};
+use super::sessions::{ann, append, at, begun, ben, id, told};
+use parlor_model::talks::branch::EditScope;
 use parlor_model::{AccountId, LineEdit};
 use parlor_ports::memories::{Acquaintance, PersonMemory, ReplacedText};
 use parlor_ports::playthroughs::{
     LoadedSave, NewSave, PlaythroughRefusal, SAVE_BYTES_MAX, SAVES_MAX, SaveChoice, WorldPlayer,
 };
+use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::store::Store;
 use serde_json::json;
 use std::sync::Arc;
@@ -47,11 +49,24 @@ async fn load(
 pub async fn a_loaded_save_has_its_lines_as_they_were(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     begun(&store, 2, ben()).await;
-    let mut lines = say(&store, 1, 1..=300).await;
-    lines[1] = edit_line(&store, 1, &lines[1], &LineEdit::Add("again".to_owned())).await;
+    append(&store, (1..=300).map(|order| told(1, order)).collect()).await;
+    let second = store
+        .session_lines(id(1), 1, 1)
+        .await
+        .expect("it can be read");
+    let regenerated = LineReplacement {
+        scope: EditScope::WithBranches,
+        session: id(1),
+        line: second[0]
+            .edited(&LineEdit::Add("again".to_owned()))
+            .expect("it is there"),
+        taken_back: None,
+    };
+    assert_eq!(store.replace_line(&regenerated).await, Ok(Some(Vec::new())));
+    let saved_lines = store.session_lines(id(1), 0, 1_000).await;
     assert_eq!(save(&store, "o'save").await, Ok(300));
 
-    say(&store, 1, 301..=301).await;
+    append(&store, vec![told(1, 301)]).await;
     begun(&store, 3, ann()).await;
     assert_eq!(
         load(&store, ben(), "o'save").await,
@@ -60,17 +75,15 @@ pub async fn a_loaded_save_has_its_lines_as_they_were(store: Arc<dyn Store>) {
     let loaded = load(&store, ann(), "o'save").await.expect("it exists");
 
     assert_eq!(loaded.data["nul"], "\0");
-    assert_eq!(loaded.deleted_talks, [id(1), id(3)]);
+    assert_eq!(loaded.deleted_chats, [id(1), id(3)]);
     assert_eq!(loaded.talks.len(), 1);
     assert_eq!(loaded.talks[0].saved_as, id(1));
-    assert_eq!(lines_of(&store, loaded.talks[0].id).await, lines);
-    let restored = store
-        .room(loaded.talks[0].id)
-        .await
-        .expect("it can be read");
-    assert_eq!(restored.expect("it is there").partner(), Some(&slug("odd")));
-    assert_eq!(store.room(id(1)).await, Ok(None));
-    assert!(store.room(id(2)).await.is_ok_and(|chat| chat.is_some()));
+    assert_eq!(
+        store.session_lines(loaded.talks[0].id, 0, 1_000).await,
+        saved_lines
+    );
+    assert_eq!(store.session(id(1)).await, Ok(None));
+    assert!(store.session(id(2)).await.is_ok_and(|chat| chat.is_some()));
 }
 
 /// A summary that was begun before a save was loaded has the abandoned lines in it.
@@ -119,9 +132,10 @@ pub async fn saves_keep_their_limits_and_go_with_the_account(store: Arc<dyn Stor
     );
     assert_eq!(save(&store, "0").await, Ok(0));
 
-    let mut long = chat_line(1, 1);
+    let mut long = told(1, 1);
     long.text = "x".repeat(SAVE_BYTES_MAX);
-    add_lines(&store, 1, [long]).await;
+    long.event = None;
+    append(&store, vec![long]).await;
     assert_eq!(save(&store, "0").await, Err(PlaythroughRefusal::TooLarge));
     let count = async || {
         store
@@ -133,52 +147,4 @@ pub async fn saves_keep_their_limits_and_go_with_the_account(store: Arc<dyn Stor
 
     assert_eq!(store.delete_account(AccountId(ann())).await, Ok(true));
     assert_eq!(count().await, Ok(0));
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::store::sessions::new_chat;
-    use parlor_model::talks::talk::{NARRATOR_SEAT, Talk};
-    use parlor_ports::playthroughs::{SaveContent, SavedRoom};
-
-    #[test]
-    fn the_chats_of_an_old_save_are_read_as_rooms_before_its_tables() {
-        let mut lines = [1, 2, 3, 4].map(|order| chat_line(1, order));
-        let mut old_lines = lines.each_ref().map(|line| {
-            json!({"id": line.id, "order": line.order, "role": line.role, "text": line.text, "at": line.at})
-        });
-        old_lines[1]["changes"] = json!({"plot": ["narration"]});
-        old_lines[3]["fallback"] = json!(true);
-        let chat = json!({
-            "id": id(1), "character": "odd", "address": "found-by", "title": "Bees",
-            "created_at": at(1), "updated_at": at(9), "branched_from": [id(7)],
-            "options": {"note": "It rains."}, "lines": old_lines,
-        });
-        let table = Talk {
-            chat: None,
-            ..new_chat(2, ann())
-        };
-        let table = SavedRoom::of(table, Vec::new());
-        let old = json!({"chats": [chat], "rooms": [table]}).to_string();
-
-        let world = slug("companions");
-        let content = SaveContent::read(&old, &world, ann()).unwrap();
-
-        let mut room = new_chat(1, ann());
-        room.updated_at = at(9);
-        room.state.title = "Bees".to_owned();
-        room.state.branched_from = vec![id(7)];
-        room.state.options.note = "It rains.".to_owned();
-        room.state.lines = 4;
-        lines[1].seat = NARRATOR_SEAT;
-        lines[1].changes = serde_json::from_value(old_lines[1]["changes"].clone()).unwrap();
-        assert_eq!(content.rooms, [SavedRoom::of(room, lines.into()), table]);
-
-        let saved_again = serde_json::to_string(&content).unwrap();
-        assert_eq!(
-            SaveContent::read(&saved_again, &world, ann()).unwrap(),
-            content
-        );
-    }
 }

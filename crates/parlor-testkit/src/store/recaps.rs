@@ -2,10 +2,12 @@
 
 use super::room_memory::room;
 use super::rooms::line;
-use super::sessions::{ann, begun, ben, edit_line, id, say};
+use super::sessions::{ann, append, begun, ben, id, told};
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::Talk;
 use parlor_model::{AccountId, ConversationId, LineEdit};
 use parlor_ports::recaps::RecapPoint;
+use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -52,10 +54,20 @@ async fn summarized(store: &Arc<dyn Store>, talk: ConversationId) -> Vec<u32> {
 /// A summary that was begun before a line changed is not stored either.
 pub async fn recaps_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
-    let lines = say(&store, 1, 1..=3).await;
+    let appended = append(&store, (1..=3).map(|order| told(1, order)).collect()).await;
     summarize(&store, id(1)).await;
 
-    let amended = edit_line(&store, 1, &lines[1], &amendment()).await;
+    let second = appended[1].line().expect("it is there");
+    let amended = LineReplacement {
+        scope: EditScope::WithBranches,
+        session: id(1),
+        line: second.edited(&amendment()).expect("it is there"),
+        taken_back: Some(second.text.clone()),
+    };
+    store
+        .replace_line(&amended)
+        .await
+        .expect("it can be changed");
     assert_eq!(summarized(&store, id(1)).await, [1, 2, 3]);
 
     assert_eq!(store.correct_recap(point(id(1), 2), "Mine.").await, Ok(()));
@@ -70,7 +82,14 @@ pub async fn recaps_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
         .collect();
     assert_eq!(stored, [(1, false), (2, true)]);
 
-    edit_line(&store, 1, &amended, &LineEdit::Delete).await;
+    let second = amended.line;
+    let edit = LineReplacement {
+        scope: EditScope::WithBranches,
+        session: id(1),
+        line: second.edited(&LineEdit::Delete).expect("it is there"),
+        taken_back: Some(second.text.clone()),
+    };
+    store.replace_line(&edit).await.expect("it can be changed");
     assert_eq!(
         store
             .save_recap(point(id(1), 3), point(id(1), 2), "Late.")
@@ -79,7 +98,7 @@ pub async fn recaps_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
     );
     assert_eq!(summarized(&store, id(1)).await, [1]);
 
-    assert_eq!(store.delete_room(id(1)).await, Ok(()));
+    assert_eq!(store.delete_session(id(1), ann()).await, Ok(true));
     assert!(summarized(&store, id(1)).await.is_empty());
 }
 

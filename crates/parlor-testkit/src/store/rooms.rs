@@ -6,7 +6,7 @@ use super::sessions::{ann, at, ben, id};
 use futures::future::join_all;
 use parlor_model::talks::earlier_personas::EarlierPersonas;
 use parlor_model::talks::talk::{MemberStanding, Talk, TalkLine, TalkMember, TalkState};
-use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole};
+use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole, TalkKind};
 use parlor_ports::room_store::{RoomCommit, TalkLineFilter};
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -34,7 +34,8 @@ pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Talk {
     };
     let room = Talk {
         id: id(1),
-        chat: None,
+        kind: TalkKind::Room,
+        chat_details: None,
         world: slug("friends"),
         owner: ann(),
         revision: 1,
@@ -124,11 +125,10 @@ pub async fn a_room_changes_once_for_each_revision(store: Arc<dyn Store>) {
 
 /// A filter for seat 1 must not match seat 11.
 pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store: Arc<dyn Store>) {
-    let mut room = Talk {
+    let room = Talk {
         revision: 2,
         ..room(&store).await
     };
-    room.state.lines = 5;
     let gossip = TalkLine {
         passes_on: Some(MessageId(Uuid::from_u128(2))),
         ..line(5, ben(), &[2, 3])

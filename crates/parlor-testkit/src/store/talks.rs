@@ -1,81 +1,98 @@
 //! Rules for what chats and rooms have in common, and for the step from one to the other.
 
 use super::acquaintances::anns;
-use super::appends::{add_webhook, append_line, append_of, new_deliveries};
 use super::fixture::slug;
-use super::room_memory::room;
-use super::rooms::line;
-use super::sessions::{
-    ann, at, begun, ben, chat_line, create, edit_line, found, id, lines_of, listed_talks, new_chat,
-    say,
-};
+use super::sessions::{ann, append, at, begun, ben, id, session, told};
 use futures::future::join_all;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::care::{CareLevel, Emergency};
 use parlor_model::talks::plot::LinePlot;
-use parlor_model::talks::talk::{
-    CHARACTER_SEAT, ON_THE_BUS, PERSON_SEAT, RoomTurn, RoomTurnKind, Talk, TalkChange, TalkLine,
-    TalkOptions,
-};
+use parlor_model::talks::talk::{Talk, TalkChange, TalkLine, TalkOptions};
 use parlor_model::{
-    AccountId, ChatTask, FactId, HistoryMark, LineCare, LineEdit, LineMarks, TalkKind,
+    AccountId, FactId, HistoryMark, LineCare, LineEdit, LineMarks, Session, SessionLine, TalkKind,
 };
 use parlor_ports::memories::{PersonMemory, ReplacedText};
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
+use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionState};
+use parlor_ports::sessions::{LINES_SINCE_MAX, NewLine};
 use parlor_ports::store::Store;
 use parlor_ports::talks::TalkSelection;
-use parlor_ports::webhooks::WebhookKind;
+use parlor_ports::webhooks::{Webhook, WebhookKind};
 use std::sync::Arc;
 use uuid::Uuid;
 
+async fn found(store: &Arc<dyn Store>, n: u32) -> Session {
+    let found = store.session(id(n)).await;
+    found.ok().flatten().expect("it is there")
+}
+
+async fn state(store: &Arc<dyn Store>) -> SessionState {
+    let state = store.session_state(id(1)).await;
+    state.ok().flatten().expect("it is there")
+}
+
 /// Begins Ann's chat with this many lines.
-async fn chat(store: &Arc<dyn Store>, lines: u32) -> Vec<TalkLine> {
+async fn chat(store: &Arc<dyn Store>, lines: u32) -> Vec<SessionLine> {
     begun(store, 1, ann()).await;
-    say(store, 1, 1..=lines).await
+    append(store, (1..=lines).map(|order| told(1, order)).collect()).await;
+    let lines = store.session_lines(id(1), 0, lines).await;
+    lines.expect("they can be read")
 }
 
-/// The next revision of a chat, in which it is a table.
-async fn planned_table(store: &Arc<dyn Store>, n: u32) -> Talk {
-    let mut room = found(store, n).await;
-    room.become_table();
-    room.revision += 1;
+async fn planned_room(store: &Arc<dyn Store>) -> Talk {
+    let room = Talk::of_chat(&found(store, 1).await, "Odd".into(), "Ann".into());
+    Talk {
+        kind: TalkKind::Room,
+        chat_details: None,
+        revision: 1,
+        ..room
+    }
+}
+
+async fn converted(store: &Arc<dyn Store>) -> Talk {
+    let room = planned_room(store).await;
+    assert_eq!(
+        store.chat_to_room(&room, state(store).await).await,
+        Ok(true)
+    );
     room
-}
-
-async fn converted(store: &Arc<dyn Store>, n: u32) -> Talk {
-    let room = planned_table(store, n).await;
-    assert_eq!(store.commit_room(&room, &[], &[]).await, Ok(true));
-    room
-}
-
-/// The kind, the `in_room` and the order of each new delivery.
-async fn delivered(store: &Arc<dyn Store>) -> Vec<(WebhookKind, bool, u32)> {
-    let deliveries = new_deliveries(store).await;
-    Vec::from_iter(
-        deliveries
-            .iter()
-            .map(|one| (one.kind, one.in_room, one.order)),
-    )
 }
 
 pub async fn a_talk_reads_the_same_as_a_chat_and_as_a_room(store: Arc<dyn Store>) {
-    let expected = chat(&store, 5).await;
+    let stored = chat(&store, 5).await;
+    let expected: Vec<_> = stored
+        .into_iter()
+        .map(|line| TalkLine::of_chat(line, ann()))
+        .collect();
 
-    for kind in [TalkKind::Chat, TalkKind::Room] {
+    for (kind, other_kind) in [
+        (TalkKind::Chat, TalkKind::Room),
+        (TalkKind::Room, TalkKind::Chat),
+    ] {
         if kind == TalkKind::Room {
-            converted(&store, 1).await;
+            converted(&store).await;
         }
-        let talk = found(&store, 1).await;
-        assert_eq!((talk.kind(), talk.state.lines), (kind, 5));
+        let talk = store
+            .talk(id(1), None)
+            .await
+            .ok()
+            .flatten()
+            .expect("it is there");
+        assert_eq!((talk.kind, talk.state.lines), (kind, 5));
+        assert_eq!(store.talk(id(1), Some(other_kind)).await, Ok(None));
 
         let middle = TalkLineFilter::last_piece(id(1), 1, 4);
-        assert_eq!(store.room_lines(middle).await, Ok(expected[1..4].to_vec()));
+        assert_eq!(
+            store.talk_lines(&talk, middle).await,
+            Ok(expected[1..4].to_vec())
+        );
         let gossip = TalkLineFilter {
             gossip_about: Some(ann()),
             ..middle
         };
-        assert_eq!(store.room_lines(gossip).await, Ok(Vec::new()));
+        assert_eq!(store.talk_lines(&talk, gossip).await, Ok(Vec::new()));
         assert_eq!(
-            store.room_line(talk.id, expected[2].id).await,
+            store.talk_line(&talk, expected[2].id).await,
             Ok(Some(expected[2].clone()))
         );
         assert_eq!(
@@ -85,161 +102,58 @@ pub async fn a_talk_reads_the_same_as_a_chat_and_as_a_room(store: Arc<dyn Store>
     }
 }
 
-pub async fn talks_of_both_kinds_are_read_together_without_those_that_are_gone(
-    store: Arc<dyn Store>,
-) {
-    for n in 1..=3 {
-        begun(&store, n, ann()).await;
-    }
-    let table = converted(&store, 3).await;
-
-    let mut read = store
-        .rooms(&[3, 9, 1].map(id))
-        .await
-        .expect("they can be read");
-    read.sort_by_key(|talk| talk.id);
-    assert_eq!(read, [new_chat(1, ann()), table]);
-    assert_eq!(store.rooms(&[]).await, Ok(Vec::new()));
-}
-
-/// Of talks with the same time, the one that began last comes first. A page may end between them.
-pub async fn chats_and_tables_are_listed_together_by_time(store: Arc<dyn Store>) {
-    begun(&store, 8, ann()).await;
-    begun(&store, 9, ben()).await;
-    for (n, second, is_table) in [
-        (1, 30, true),
-        (2, 20, false),
-        (5, 20, true),
-        (3, 20, false),
-        (4, 40, false),
-        (6, 20, true),
-    ] {
-        let mut talk = new_chat(n, ann());
-        talk.updated_at = at(second);
-        if is_table {
-            talk.become_table();
-        }
-        assert_eq!(create(&store, &talk).await, Ok(true));
+pub async fn the_pages_of_a_list_of_talks_have_the_rooms_and_then_the_chats(store: Arc<dyn Store>) {
+    chat(&store, 1).await;
+    converted(&store).await;
+    for (number, owner) in [(2, ann()), (3, ben()), (4, ann())] {
+        begun(&store, number, owner).await;
     }
 
     for (selection, expected) in [
-        (TalkSelection::All, &[4, 1, 6, 3, 5, 2, 8].map(id)[..]),
-        (TalkSelection::Rooms, &[1, 6, 5].map(id)),
-        (TalkSelection::Chats, &[4, 3, 2, 8].map(id)),
+        (TalkSelection::All, &[id(1), id(4), id(2)][..]),
+        (TalkSelection::Rooms, &[id(1)]),
+        (TalkSelection::Chats, &[id(4), id(2)]),
     ] {
-        for limit in 1..=8 {
-            let listed = listed_talks(&store, ann(), &selection, limit).await;
+        for limit in 1..=4 {
+            let mut listed = Vec::new();
+            let mut after = None;
+            loop {
+                let page = store
+                    .talks(ann(), &selection, after, limit)
+                    .await
+                    .expect("they can be listed");
+                assert!(page.items.len() <= limit as usize);
+                listed.extend(page.items.iter().map(|talk| talk.id));
+                after = page.next;
+                if after.is_none() {
+                    break;
+                }
+            }
             assert_eq!(listed, expected, "{selection:?} in pages of {limit}");
         }
     }
 }
 
-/// Deleted lines are skipped, and seat 1 must not match seat 11.
-pub async fn each_talk_of_a_long_list_has_the_last_line_that_the_person_heard(
-    store: Arc<dyn Store>,
-) {
-    let empty = room(&store).await;
-    let mut talks = vec![empty.clone()];
-    let (mut for_ann, mut for_ben) = (vec![None], vec![None]);
-    for n in 2..=60 {
-        let aloud = TalkLine {
-            text: format!("in room {n}"),
-            ..line(1, ann(), &[1, 11])
-        };
-        let whisper = line(2, ben(), &[11]);
-        let deleted = line(3, ann(), &[1, 11]).edited(&LineEdit::Delete);
-        let mut new = RoomCommit {
-            room: empty.clone(),
-            lines: vec![
-                aloud.clone(),
-                whisper.clone(),
-                deleted.expect("it is there"),
-            ],
-        };
-        (new.room.id, new.room.state.lines) = (id(n), 3);
-
-        talks.push(new.room.clone());
-        for_ann.push(Some(aloud));
-        for_ben.push(Some(whisper));
-        assert_eq!(store.import_room(new).await, Ok(true));
-    }
-
-    assert_eq!(store.last_lines(&talks, ann()).await, Ok(for_ann));
-    assert_eq!(store.last_lines(&talks, ben()).await, Ok(for_ben));
-    assert_eq!(
-        store.last_lines(&talks, Uuid::max()).await,
-        Ok(vec![None; 60])
-    );
-    assert_eq!(store.last_lines(&[], ann()).await, Ok(Vec::new()));
-}
-
-/// The turn in which `host` answers a chat's line.
-fn answer_turn(line: &TalkLine, host: Uuid) -> RoomTurn {
-    RoomTurn {
-        id: line.id.answer_id(),
-        kind: RoomTurnKind::Answer,
-        speaker: CHARACTER_SEAT,
-        to: PERSON_SEAT,
-        cause: line.id,
-        asker: PERSON_SEAT,
-        audience: line.audience.clone(),
-        whisper: false,
-        is_owed: true,
-        lines_left: 0,
-        due_at: line.at,
-        host,
-        rewrites: None,
-        task: ChatTask::default(),
-        instruction: None,
-        care: None,
-        restarts: 0,
-    }
-}
-
-/// Turns of a living process and of other worlds are left alone. Those that wait for `mind` are found separately.
-pub async fn a_process_finds_its_own_turns_and_those_of_the_dead(store: Arc<dyn Store>) {
-    let [own, living, dead, unknown] = [1, 2, 3, 4].map(Uuid::from_u128);
-    for (host, until) in [(own, 50), (living, 20), (dead, 19)] {
-        let renewed = store.renew_room_host(host, at(0), at(until)).await;
-        renewed.expect("it can be noted");
-    }
-    for (n, host) in (1..).zip([own, living, dead, unknown, ON_THE_BUS]) {
-        begun(&store, n, ann()).await;
-        let mut chat = found(&store, n).await;
-        let line = chat_line(n, 1);
-        chat.state.turns.push(answer_turn(&line, host));
-        let append = [append_of(chat, line)];
-        assert_eq!(store.append_to_rooms(&append).await, Ok(vec![true]));
-    }
-    begun(&store, 6, ann()).await;
-
-    let waiting = async |world| {
-        let rooms = store.rooms_with_turns(&[slug(world)], own, at(20)).await;
-        let mut rooms = rooms.expect("they can be looked for");
-        rooms.sort();
-        rooms
+async fn edit_in_chat(store: &Arc<dyn Store>, line: &SessionLine, edit: &LineEdit) -> SessionLine {
+    let replacement = LineReplacement {
+        scope: EditScope::WithBranches,
+        session: id(1),
+        line: line.edited(edit).expect("it can be edited"),
+        taken_back: edit.takes_back().then(|| line.text.clone()),
     };
-    assert_eq!(
-        waiting("companions").await,
-        [(id(1), own), (id(3), dead), (id(4), unknown)]
-    );
-    assert_eq!(waiting("other").await, []);
-    for (world, expected) in [("companions", vec![id(5)]), ("other", Vec::new())] {
-        assert_eq!(
-            store.rooms_waiting_for_mind(&[slug(world)]).await,
-            Ok(expected)
-        );
-    }
+    assert_eq!(store.replace_line(&replacement).await, Ok(Some(Vec::new())));
+    replacement.line
+}
 
-    let mut settled = found(&store, 3).await;
-    settled.revision += 1;
-    settled.state.turns.clear();
-    assert_eq!(store.commit_room(&settled, &[], &[]).await, Ok(true));
-    converted(&store, 4).await;
-    assert_eq!(
-        waiting("companions").await,
-        [(id(1), own), (id(4), unknown)]
-    );
+async fn edit_in_room(
+    store: &Arc<dyn Store>,
+    room: &mut Talk,
+    line: &SessionLine,
+    edit: &LineEdit,
+) {
+    let line = TalkLine::of_chat(line.edited(edit).expect("it can be edited"), ann());
+    room.revision += 1;
+    assert_eq!(store.commit_room(room, &[], &[line]).await, Ok(true));
 }
 
 async fn summarise(store: &Arc<dyn Store>) {
@@ -263,7 +177,7 @@ async fn has_summary(store: &Arc<dyn Store>) -> bool {
 }
 
 /// A change touches only what it names.
-pub async fn a_chat_keeps_its_options_and_its_lineage(store: Arc<dyn Store>) {
+pub async fn a_session_keeps_its_options_and_so_does_its_branch(store: Arc<dyn Store>) {
     begun(&store, 9, ann()).await;
     let mut options = TalkOptions {
         shares_story: true,
@@ -273,76 +187,73 @@ pub async fn a_chat_keeps_its_options_and_its_lineage(store: Arc<dyn Store>) {
         is_separate: true,
         ..TalkOptions::default()
     };
-    let mut chosen = new_chat(1, ann());
-    chosen.state.options = options.clone();
-    chosen.state.branched_from = vec![id(9)];
-    assert_eq!(create(&store, &chosen).await, Ok(true));
+    let chosen = Session {
+        options: options.clone(),
+        ..session(1, ann())
+    };
+    assert_eq!(store.begin_session(&chosen, at(100)).await, Ok(true));
     assert_eq!(found(&store, 1).await, chosen);
 
-    chosen.revision += 1;
-    chosen.apply(&TalkChange {
+    let change = TalkChange {
         greeting: Some(0),
         ..TalkChange::default()
-    });
-    assert_eq!(store.commit_room(&chosen, &[], &[]).await, Ok(true));
+    };
+    assert_eq!(store.change_session(id(1), ann(), &change).await, Ok(true));
     options.greeting = 0;
-    assert_eq!(found(&store, 1).await.state.options, options);
+    assert_eq!(found(&store, 1).await.options, options);
+
+    let appended = append(&store, vec![told(1, 1)]).await;
+    let last = appended[0].line().expect("it is there").clone();
+    let branch = SessionBranch {
+        id: id(3),
+        source: id(1),
+        last,
+        now: at(9),
+    };
+    assert_eq!(store.branch_session(&branch).await, Ok(()));
+    let branch = found(&store, 3).await;
+    assert_eq!(branch.options, options);
+    assert_eq!(branch.branched_from, [id(1)]);
 }
 
 /// Nothing happens if a line was added or changed since the caller looked.
 pub async fn a_chat_becomes_a_room_once_with_all_its_lines(store: Arc<dyn Store>) {
-    let mut lines = chat(&store, 4).await;
-    let stale = planned_table(&store, 1).await;
-    lines[1] = edit_line(&store, 1, &lines[1], &LineEdit::Add("again".to_owned())).await;
-    lines[2] = edit_line(&store, 1, &lines[2], &LineEdit::Delete).await;
+    let mut lines = chat(&store, LINES_SINCE_MAX + 2).await;
+    let room = planned_room(&store).await;
+    let stale = state(&store).await;
+    lines[1] = edit_in_chat(&store, &lines[1], &LineEdit::Add("again".to_owned())).await;
+    lines[2] = edit_in_chat(&store, &lines[2], &LineEdit::Delete).await;
     summarise(&store).await;
-    assert_eq!(store.commit_room(&stale, &[], &[]).await, Ok(false));
-    assert!(found(&store, 1).await.is_chat());
+    let seen = state(&store).await;
+    let shorter = SessionState { lines: 1, ..seen };
+    let of_ben = Talk {
+        owner: ben(),
+        ..room.clone()
+    };
+    for (room, seen) in [(&room, stale), (&room, shorter), (&of_ben, seen)] {
+        assert_eq!(store.chat_to_room(room, seen).await, Ok(false));
+    }
+    assert_eq!(store.room(room.id).await, Ok(None));
 
-    let room = planned_table(&store, 1).await;
-    let done = join_all((0..3).map(|_| store.commit_room(&room, &[], &[]))).await;
+    let done = join_all((0..3).map(|_| store.chat_to_room(&room, seen))).await;
     assert_eq!(done.iter().filter(|done| **done == Ok(true)).count(), 1);
-    assert_eq!(lines_of(&store, room.id).await, lines);
-    assert_eq!(found(&store, 1).await, room);
+    assert_eq!(store.session(room.id).await, Ok(None));
+    let all = TalkLineFilter::first(room.id, 2 * LINES_SINCE_MAX);
+    let lines = lines.into_iter().map(|line| TalkLine::of_chat(line, ann()));
+    assert_eq!(store.room_lines(all).await, Ok(lines.collect()));
+    assert_eq!(store.room(room.id).await, Ok(Some(room)));
     assert!(has_summary(&store).await);
 }
 
-/// It has no lease, no ending and no mood, and is listed among the tables.
-pub async fn a_chat_that_has_lost_its_mark_is_a_table_in_every_way(store: Arc<dyn Store>) {
-    chat(&store, 2).await;
-    add_webhook(&store).await;
-    assert_eq!(store.close_chat(id(1), at(3)).await, Ok(true));
-    assert_eq!(delivered(&store).await, [(WebhookKind::Ending, false, 2)]);
-    assert_eq!(store.lease_chats(&[id(1)], None, at(100)).await, Ok(()));
-    assert_eq!(store.rooms_of(ann(), 9).await, Ok(Vec::new()));
-
-    let table = converted(&store, 1).await;
-    assert_eq!(store.close_ended_chats(at(200), 9).await, Ok(0));
-    assert_eq!(
-        store.lease_chats(&[id(1)], Some(at(50)), at(300)).await,
-        Ok(())
-    );
-    assert_eq!(store.close_chat(id(1), at(60)).await, Ok(false));
-    assert_eq!(store.rooms_of(ann(), 9).await, Ok(vec![table]));
-    assert_eq!(
-        listed_talks(&store, ann(), &TalkSelection::Chats, 9).await,
-        []
-    );
-
-    append_line(&store, 1, chat_line(1, 3)).await;
-    say(&store, 1, 4..=5).await;
-    let lines = [3, 4, 5].map(|order| (WebhookKind::Line, true, order));
-    assert_eq!(delivered(&store).await, lines);
-}
-
 pub async fn a_room_is_imported_once_with_all_its_lines(store: Arc<dyn Store>) {
-    let lines = chat(&store, PIECE_LINES + 1).await;
-    let room = Talk {
-        id: id(2),
-        revision: 1,
-        ..planned_table(&store, 1).await
+    let lines = chat(&store, PIECE_LINES + 1).await.into_iter();
+    let mut new = RoomCommit {
+        room: Talk {
+            id: id(2),
+            ..planned_room(&store).await
+        },
+        lines: lines.map(|line| TalkLine::of_chat(line, ann())).collect(),
     };
-    let mut new = RoomCommit { room, lines };
     new.lines[0].changes.hidden = true;
     assert_eq!(store.import_room(new.clone()).await, Ok(true));
     assert_eq!(store.import_room(new.clone()).await, Ok(false));
@@ -355,7 +266,7 @@ pub async fn a_room_is_imported_once_with_all_its_lines(store: Arc<dyn Store>) {
 /// Also by another version of a line, but not by a change to one that it doesn't cover.
 pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn Store>) {
     let lines = chat(&store, 4).await;
-    let room = converted(&store, 1).await;
+    let mut room = converted(&store).await;
     let edits = [
         LineEdit::Replace("other words".to_owned()),
         LineEdit::Add("again".to_owned()),
@@ -363,7 +274,7 @@ pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn 
     ];
     for (line, edit) in lines.iter().zip(&edits) {
         summarise(&store).await;
-        edit_line(&store, 1, line, edit).await;
+        edit_in_room(&store, &mut room, line, edit).await;
         assert!(!has_summary(&store).await, "{edit:?}");
     }
     summarise(&store).await;
@@ -375,7 +286,7 @@ pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn 
             .await,
         Ok(true)
     );
-    edit_line(&store, 1, &lines[3], &LineEdit::Delete).await;
+    edit_in_room(&store, &mut room, &lines[3], &LineEdit::Delete).await;
     assert!(has_summary(&store).await);
     assert_eq!(store.delete_room(room.id).await, Ok(()));
     assert!(!has_summary(&store).await);
@@ -385,14 +296,29 @@ pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn 
 pub async fn a_webhook_has_deliveries_for_rooms_and_for_changes(store: Arc<dyn Store>) {
     use WebhookKind::{Deletion, Line, LineChanged, LineDeleted};
     let lines = chat(&store, 4).await;
-    add_webhook(&store).await;
+    let webhook = Webhook {
+        id: Uuid::from_u128(1),
+        url: "http://hook.example".to_owned(),
+        secret: vec![7],
+        world: Some(slug("companions")),
+    };
+    assert_eq!(store.add_webhook(&webhook).await, Ok(()));
+    let take = async || {
+        let taken = store.take_deliveries(webhook.id, at(5), at(15), 99).await;
+        let mut taken = taken.expect("they can be taken");
+        taken.sort_by_key(|one| one.number);
+        Vec::from_iter(taken.iter().map(|one| (one.kind, one.in_room, one.order)))
+    };
     let other_words = LineEdit::Replace("other words".to_owned());
-    edit_line(&store, 1, &lines[0], &other_words).await;
-    edit_line(&store, 1, &lines[1], &LineEdit::Delete).await;
-    converted(&store, 1).await;
-    edit_line(&store, 1, &lines[2], &other_words).await;
-    edit_line(&store, 1, &lines[3], &LineEdit::Delete).await;
-    say(&store, 1, 5..=5).await;
+    edit_in_chat(&store, &lines[0], &other_words).await;
+    edit_in_chat(&store, &lines[1], &LineEdit::Delete).await;
+    let mut room = converted(&store).await;
+    edit_in_room(&store, &mut room, &lines[2], &other_words).await;
+    edit_in_room(&store, &mut room, &lines[3], &LineEdit::Delete).await;
+    let new = [super::rooms::line(5, ann(), &[2, 1])];
+    room.revision += 1;
+    room.state.lines = 5;
+    assert_eq!(store.commit_room(&room, &[], &new).await, Ok(true));
     let expected = [
         (LineChanged, false, 1),
         (LineDeleted, false, 2),
@@ -400,9 +326,9 @@ pub async fn a_webhook_has_deliveries_for_rooms_and_for_changes(store: Arc<dyn S
         (LineDeleted, true, 4),
         (Line, true, 5),
     ];
-    assert_eq!(delivered(&store).await, expected);
+    assert_eq!(take().await, expected);
     assert_eq!(store.delete_account(AccountId(ann())).await, Ok(true));
-    assert_eq!(delivered(&store).await, [(Deletion, true, 5)]);
+    assert_eq!(take().await, [(Deletion, true, 5)]);
 }
 
 /// Each mark is also tried alone, because a store may take a shorter path for a line that seems to have none.
@@ -452,19 +378,28 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
 
     begun(&store, 1, ann()).await;
     for (order, marks) in (1..).zip(cases.clone()) {
-        let line = TalkLine {
-            fallback: marks.fallback,
-            changes: marks.changes(),
-            care: marks.care,
-            ..chat_line(1, order)
-        };
-        append_line(&store, 1, line).await;
+        append(
+            &store,
+            vec![NewLine {
+                marks,
+                ..told(1, order)
+            }],
+        )
+        .await;
     }
-    let mut lines = lines_of(&store, id(1)).await;
+    let in_chat = store
+        .session_lines(id(1), 0, 100)
+        .await
+        .expect("they can be read");
+    let mut lines = Vec::from_iter(
+        in_chat
+            .into_iter()
+            .map(|line| TalkLine::of_chat(line, ann())),
+    );
     assert_eq!(marks_of(&lines), cases);
 
-    // The table keeps these lines, and then stores each of them again as a new line.
-    let mut room = converted(&store, 1).await;
+    // The room takes these lines over from the chat, and then stores each of them again as a new line.
+    let mut room = converted(&store).await;
     room.revision += 1;
     for line in &mut lines {
         room.state.lines += 1;

@@ -3,11 +3,12 @@
 use super::companions;
 use super::fixture::slug;
 use super::rooms::{line, room_of_both};
-use super::sessions::{add_lines, ann, at, begun, ben, chat_line, id, say};
-use parlor_model::FactId;
+use super::sessions::{ann, append, at, begun, ben, id, told};
 use parlor_model::talks::plot::LinePlot;
 use parlor_model::talks::talk::{RoomCharacter, TalkMember};
+use parlor_model::{FactId, LineMarks};
 use parlor_ports::playthroughs::{NewSave, WorldPlayer};
+use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use parlor_ports::world_records::{CharacterStakes, OutlinedFact, WorldOutline, WorldStakes};
 use serde_json::Value;
@@ -125,10 +126,11 @@ pub async fn those_who_know_a_fact_are_counted_once(store: Arc<dyn Store>) {
     let (companions, friends) = (slug("companions"), slug("friends"));
     begun(&store, 3, ann()).await;
     begun(&store, 5, ben()).await;
-    let mut telling = chat_line(3, 1);
-    telling.changes.plot = LinePlot::told_by_person(FACT);
-    add_lines(&store, 3, [telling]).await;
-    say(&store, 5, 1..=1).await;
+    let telling = NewLine {
+        marks: LineMarks::of_plot(LinePlot::told_by_person(FACT)),
+        ..told(3, 1)
+    };
+    append(&store, vec![telling, told(5, 1)]).await;
     assert_eq!(store.players_knowing(&companions, FACT).await, Ok(1));
     assert_eq!(
         store
@@ -139,8 +141,8 @@ pub async fn those_who_know_a_fact_are_counted_once(store: Arc<dyn Store>) {
 
     save_for_ann(&store).await;
     assert_eq!(store.players_knowing(&companions, FACT).await, Ok(1));
-    assert_eq!(store.delete_room(id(3)).await, Ok(()));
-    assert_eq!(store.room(id(3)).await, Ok(None));
+    assert_eq!(store.delete_session(id(3), ann()).await, Ok(true));
+    assert_eq!(store.session(id(3)).await, Ok(None));
     assert_eq!(store.players_knowing(&companions, FACT).await, Ok(1));
 
     let mut room = room_of_both(&store).await;

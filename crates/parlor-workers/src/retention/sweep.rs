@@ -109,8 +109,9 @@ impl<'a> RetentionSweep<'a> {
                 // Its owner may have come back meanwhile.
                 if self.store.is_idle(talk.id, self.cutoff).await? {
                     let began = Instant::now();
-                    self.store.delete_room(talk.id).await?;
-                    self.end_step(began, "talks", CHATS, 1).await;
+                    let is_deleted = self.store.delete_session(talk.id, talk.owner).await?;
+                    self.end_step(began, "talks", CHATS, is_deleted.into())
+                        .await;
                 }
             }
         }

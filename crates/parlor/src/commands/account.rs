@@ -22,7 +22,6 @@ use parlor_ports::accounts::{ACCOUNTS_MAX, CreateResult};
 use parlor_ports::cache::Cache;
 use parlor_ports::invitations;
 use parlor_ports::store::Store;
-use parlor_ports::talks::{TalkSelection, for_each_talk};
 use parlor_runtime::ids::random_id;
 use parlor_server::config::Config;
 use parlor_server::process::{offline_talks, resolve};
@@ -348,15 +347,10 @@ async fn remove(
     )
     .await?;
 
-    let mut chats = Vec::new();
-    for_each_talk(&**store, account.id.0, &TalkSelection::Chats, |chat| {
-        chats.push(chat.id)
-    })
-    .await?;
-
-    talks.delete_person(account.id.0).await?;
+    let deleted_sessions = store.delete_sessions_of(account.id.0).await?;
     // An unavailable cache has already logged that, and its entries expire within the hour.
-    let _ = cache.forget(&chats).await;
+    let _ = cache.forget(&deleted_sessions).await;
+    talks.delete_person(account.id.0).await?;
     say(&format!("removed: {}", account.username))
 }
 

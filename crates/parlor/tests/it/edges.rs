@@ -82,8 +82,6 @@ const FOR_TESTS: &[&str] = &[
     "parlor-fake-provider",
     "parlor-testkit",
     "parlor-store-sqlite",
-    "parlor-cache",
-    "parlor-workers",
 ];
 
 /// The binary and the development crates. They may depend on any crate, and no crate may depend on

@@ -8988,7 +8988,7 @@ export interface components {
         };
         /** @description Somebody's rooms. */
         RoomList: {
-            /** @description Most recently active first. */
+            /** @description The rooms, most recently active first, and then any chats, newest first. */
             items: components["schemas"]["RoomShape"][];
             /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
@@ -9123,24 +9123,18 @@ export interface components {
             is_owner: boolean;
             /** @description Its owner joined in where characters talked, so what people say there may be passed on. */
             joined_in: boolean;
-            /** @description What you heard last; only in the list. */
+            /** @description What you heard last; only for the first 50 rooms of the list. */
             last?: components["schemas"]["LastWords"];
             /** @description The path of the page that accepts that invitation. */
             link?: string;
             /** @description Everybody who has a seat. */
             members: components["schemas"]["RoomMemberShape"][];
-            /** @description In a chat: its character's name, told apart from your others of that name. Omitted if the character is gone. */
-            partner_label?: string;
-            /** @description In a chat: the URL of a small picture of its character, if there is one. */
-            partner_thumbnail?: string;
             /** @description Name of the place at which its owner joined in. */
             place: string | null;
             /** @description True for a story in which no other person has ever had a part; omitted otherwise. */
             solo_story?: boolean;
             /** @description The title shown in lists. That of a chat is empty before anything was said. */
             title: string;
-            /** @description True for a chat in which nothing has been said or chosen; omitted otherwise. */
-            untouched?: boolean;
             /**
              * Format: date-time
              * @description When something was last said in it.
@@ -28867,15 +28861,11 @@ export interface operations {
     list_rooms: {
         parameters: {
             query?: {
-                /** @description True: list your chats too. */
+                /** @description True: list your chats too, after the rooms. */
                 chats?: boolean;
-                /** @description Only the talks in which this character has a seat: an id, or a slug together with `world`. */
-                character?: string;
-                /** @description The world of `character`. */
-                world?: string;
-                /** @description Maximum number of items. Without any parameter, a page has up to 10,000 rooms. */
+                /** @description Maximum number of items. Without any of these parameters, all rooms are on one page. */
                 limit?: number;
-                /** @description The `nextCursor` of the previous page, asked for with the same other parameters. */
+                /** @description The `nextCursor` of the previous page, asked for with the same `chats`. */
                 cursor?: string;
             };
             header?: never;
@@ -29007,7 +28997,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `room_full`, `nobody_there`, `storage_full` */
+            /** @description `room_full`, `too_many_rooms`, `nobody_there`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -29139,7 +29129,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `room_full`, `storage_full` */
+            /** @description `room_full`, `too_many_rooms`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -31138,7 +31128,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `storage_full` */
+            /** @description `too_many_rooms`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -32309,7 +32299,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `room_full`, `storage_full` */
+            /** @description `room_full`, `too_many_rooms`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -32785,7 +32775,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `room_full`, `storage_full` */
+            /** @description `room_full`, `too_many_rooms`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -33187,7 +33177,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `storage_full` */
+            /** @description `too_many_rooms`, `storage_full` */
             409: {
                 headers: {
                     [name: string]: unknown;

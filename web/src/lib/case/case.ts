@@ -24,9 +24,11 @@ export const lackingNotes = (world: World, found: Case | null): number => Math.m
 export const accuse = (world: World, character: string, evidence: string[]): Promise<Case> =>
   ask(client.POST('/me/cases/{world}/accusation', { ...inWorld(world), body: { character, evidence } }));
 
+const ownRooms = async (world: World) => (await rooms.list()).filter((room) => room.world === world.name && room.is_owner);
+
 /** The URL of the player's room with all these suspects, which is created if needed. */
 export async function gather(world: World, suspects: string[]): Promise<string> {
   if (me.account === null && world.guests) await me.beGuest();
-  const known = await rooms.latestWith({ world: world.name, character: suspects[0] ?? '' }, ({ chat, members }) => !chat && members.length > suspects.length);
+  const known = (await ownRooms(world)).find(({ members }) => members.length > suspects.length);
   return to.room((known ?? (await rooms.create({ world: world.name, characters: suspects, title: 'All the suspects' }))).id);
 }

@@ -1,9 +1,12 @@
-// What the owner chooses for a talk.
+// What the owner chooses for a talk of either kind.
 
 import type { components } from '../api/schema';
 
+type Schemas = components['schemas'];
+
+export type Details = Pick<Schemas['SessionShape'], 'title' | 'greeting' | 'greeting_number' | 'greeting_edited' | 'note' | 'blank' | 'separate' | 'persona' | 'reply_length' | 'date' | 'story'>;
 /** Fields that are omitted stay unchanged. */
-export type DetailChanges = components['schemas']['TalkWish'];
+export type DetailChanges = Schemas['TalkWish'];
 
 export const TITLE_CHARS_MAX = 80;
 export const NOTE_CHARS_MAX = 2_000;

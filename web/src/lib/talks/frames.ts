@@ -1,4 +1,4 @@
-// What goes over the WebSocket of a talk.
+// What goes over the WebSocket of a talk. A room's frames are those of a chat, with seats.
 
 import type { WireLine } from './lines';
 import type { Member } from './rooms';
@@ -6,11 +6,12 @@ import type { Member } from './rooms';
 export type PlayerValues = Readonly<Record<string, number | boolean>>;
 
 export type Frame =
-  | { type: 'connection' | 'presence'; members: Member[] }
+  | { type: 'connection'; session_id: string; character?: string; members?: Member[] }
+  | { type: 'presence'; members: Member[] }
   | { type: 'outdated' }
   | ({ type: 'echo' | 'ai_response' | 'changed' } & WireLine)
-  | { type: 'typing'; seat: number }
-  | { type: 'delta'; seat: number; answers: string; content: string }
+  | { type: 'typing'; seat?: number }
+  | { type: 'delta'; seat?: number; answers?: string; content: string }
   | { type: 'rewriting'; line: string; continues: boolean }
   | { type: 'rewrite_delta'; line: string; content: string }
   | { type: 'status'; state: string; cause?: string; quota_returns_at?: string; message: string; over: boolean }

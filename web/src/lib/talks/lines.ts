@@ -2,7 +2,7 @@
 
 import type { Member } from './rooms';
 
-/** Who said a line, and who heard it. */
+/** Who said a line at a table, and who heard it. */
 export interface Seating {
   seat: number;
   from: string;
@@ -43,10 +43,13 @@ export interface TalkLine {
   /** That help is for a medical emergency, which lasts until the person ends it. */
   isEmergency: boolean;
   withheld: Withheld | null;
-  seating: Seating;
+  /** In a talk for two, the name under which the person said it, if they have changed persona since. */
+  formerName: string | null;
+  /** Null in a talk for two. */
+  seating: Seating | null;
 }
 
-/** A line as it appears in the frames and lists. */
+/** A line as it appears in the frames and lists of both protocols. */
 export interface WireLine {
   id: string;
   order: number;
@@ -67,16 +70,16 @@ export interface WireLine {
   emergency?: boolean;
   /** Only lists have it. */
   withheld?: string | null;
-  seat: number;
-  from: string;
-  to: readonly string[];
-  whisper: boolean;
-  heard_by: readonly string[];
+  seat?: number;
+  from?: string | null;
+  to?: readonly string[];
+  whisper?: boolean;
+  heard_by?: readonly string[];
 }
 
 export function lineOf(wire: WireLine): TalkLine {
   const count = wire.versions?.length ?? 0;
-  const { seat, from, to, whisper, heard_by } = wire;
+  const { seat, from = null, to = [], whisper = false, heard_by = [] } = wire;
   return {
     id: wire.id,
     order: wire.order,
@@ -94,7 +97,8 @@ export function lineOf(wire: WireLine): TalkLine {
     help: wire.help ?? null,
     isEmergency: wire.emergency === true,
     withheld: WITHHELD.find((reason) => reason === wire.withheld) ?? null,
-    seating: { seat, from, to, isWhisper: whisper, heardBy: heard_by },
+    formerName: seat === undefined && wire.role === 'user' ? from : null,
+    seating: seat === undefined ? null : { seat, from: from ?? '', to, isWhisper: whisper, heardBy: heard_by },
   };
 }
 
@@ -114,9 +118,9 @@ export function updated(lines: readonly TalkLine[], newer: readonly TalkLine[]):
 }
 
 /** Returns `line` with the marks of `source`, or the same object if they don't differ. */
-export function withMarks(line: TalkLine, { withheld, seating }: TalkLine): TalkLine {
-  if (line.withheld === withheld && line.seating.from === seating.from && line.seating.to.join() === seating.to.join()) return line;
-  return { ...line, withheld, seating: { ...line.seating, from: seating.from, to: seating.to } };
+export function withMarks(line: TalkLine, { withheld, formerName, seating }: TalkLine): TalkLine {
+  if (line.withheld === withheld && line.formerName === formerName && line.seating?.from === seating?.from && line.seating?.to.join() === seating?.to.join()) return line;
+  return { ...line, withheld, formerName, seating: line.seating && seating && { ...line.seating, from: seating.from, to: seating.to } };
 }
 
 /** Replaces all lines whose order is between `from` and `through`, inclusive, with `fresh`. */
@@ -138,7 +142,7 @@ export function renamed(lines: readonly TalkLine[], before: readonly Member[], n
   const called = (name: string): string => names.get(name) ?? name;
   return lines.map(({ seating, ...line }) => ({
     ...line,
-    seating: { ...seating, heardBy: seating.heardBy.map(called) },
+    seating: seating && { ...seating, heardBy: seating.heardBy.map(called) },
   }));
 }
 

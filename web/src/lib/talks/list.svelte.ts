@@ -1,12 +1,13 @@
 // All talks of a person, for two and at tables, the latest first.
 
-import { type List, Refusal } from '../api/client';
+import { Refusal } from '../api/client';
 import { describeError } from '../api/plain';
 import { names } from '../format';
 import { me, perVisitor } from '../me.svelte';
 import { to } from '../route';
 import { closedWorlds } from './closed.svelte';
-import { type Member, partnerOf, type Room, rooms } from './rooms';
+import { type Member, type Room, rooms } from './rooms';
+import { type Session, sessions } from './sessions';
 
 /** A talk that can be resumed. */
 export type ListedTalk = {
@@ -21,49 +22,54 @@ export type ListedTalk = {
   at: string;
   begunAt: string;
   /** The last line that this person heard. */
-  last: Room['last'];
+  last: Session['last'];
 } & ({ kind: 'chat'; character: string; thumbnail: string | null } | { kind: 'room'; others: readonly Member[] });
 
 /** The most pages of the list that a search goes through. */
 const PAGES_MAX = 20;
 
-export function listed(room: Room): ListedTalk {
-  const { id, world, title, last } = room;
-  const common = { id, world, title, last, isClosed: room.world_closed ?? false, at: room.updated_at, begunAt: room.created_at };
+export const listedSession = (session: Session): ListedTalk => ({
+  kind: 'chat',
+  id: session.id,
+  path: to.chatWith(session.character_id, session.id),
+  world: session.world,
+  isClosed: session.world_closed ?? false,
+  character: session.character_id,
+  thumbnail: session.thumbnail ?? null,
+  name: session.character_label ?? session.character ?? closedWorlds().nameOf(session.character_id) ?? 'Somebody who is gone',
+  title: session.title ?? '',
+  at: session.updated_at,
+  begunAt: session.created_at,
+  last: session.last,
+});
 
-  const character = partnerOf(room)?.character_id;
-  if (character !== undefined) {
-    const name = room.partner_label ?? closedWorlds().nameOf(character) ?? 'Somebody who is gone';
-    return { ...common, kind: 'chat', path: to.chatWith(character, id), name, character, thumbnail: room.partner_thumbnail ?? null };
-  }
-
+export function listedRoom(room: Room): ListedTalk {
   const others = room.members.filter(({ seat }) => seat !== room.you);
-  return { ...common, kind: 'room', path: to.room(id), name: names(others.map(({ name }) => name)), others };
+  const name = names(others.map((member) => member.name));
+  const { id, world, title, last } = room;
+  return { kind: 'room', id, path: to.room(id), world, isClosed: room.world_closed ?? false, others, name, title, at: room.updated_at, begunAt: room.created_at, last };
 }
 
-/** A page of talks. If a chat is in a closed world, the names there are loaded too. */
-async function namedPage(cursor: string | null): Promise<List<ListedTalk>> {
-  const { items, nextCursor } = await rooms.page(cursor).catch(emptyIfNoTalks);
-  const isUnknown = ({ chat, world, world_closed }: Room) => chat && world_closed && closedWorlds().named(world) === null;
-  if (items.some(isUnknown)) await closedWorlds().load();
-  return { items: items.map(listed), nextCursor };
+/** A page of chats. If one is in a closed world, the names there are loaded too. */
+async function namedPage(cursor: string | null): ReturnType<typeof sessions.page> {
+  const page = await sessions.page(cursor);
+  const isUnknown = ({ world, world_closed }: Session): boolean => world_closed === true && closedWorlds().named(world) === null;
+  if (page.items.some(isUnknown)) await closedWorlds().load();
+  return page;
 }
 
 /** A server may have no routes for talks. */
-function emptyIfNoTalks(error: unknown): List<Room> {
-  if (error instanceof Refusal && error.code === 'no_talks_here') return { items: [], nextCursor: null };
-  throw error;
+function unlessNoTalks<T>(request: Promise<T>, none: T): Promise<T> {
+  return request.catch((error: unknown) => (error instanceof Refusal && error.code === 'no_talks_here' ? none : Promise.reject(error)));
 }
-
-const without = (talks: readonly ListedTalk[], others: readonly ListedTalk[]): ListedTalk[] => talks.filter(({ id }) => !others.some((other) => other.id === id));
 
 class TalkList {
   isLoaded = $state(false);
   error = $state<string | null>(null);
-  /** Those that are loaded. */
-  all = $state.raw<readonly ListedTalk[]>([]);
 
-  /** The cursor for the next page. */
+  #chats = $state.raw<readonly ListedTalk[]>([]);
+  #rooms = $state.raw<readonly ListedTalk[]>([]);
+  /** The cursor for the next page of sessions. */
   #next = $state<string | null>(null);
   /**
    * Counts the talks that were renamed or removed on this page. A list that was requested before
@@ -71,32 +77,38 @@ class TalkList {
    */
   #changes = 0;
 
+  all = $derived([...this.#chats, ...this.#rooms].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)));
+
   get hasOlder(): boolean {
     return this.#next !== null;
+  }
+
+  /** The latest talk for two with the character of this id, among those that are loaded. */
+  latestWith(character: string): ListedTalk | undefined {
+    return this.all.find((talk) => talk.kind === 'chat' && talk.character === character);
   }
 
   /** Fetches the latest talks, and keeps the older ones that are already loaded. */
   load(): Promise<void> {
     return this.#attempt(async () => {
       const changes = this.#changes;
-      const { items, nextCursor } = await namedPage(null);
+      const [chats, tables] = await Promise.all([unlessNoTalks(namedPage(null), { items: [], next: null }), unlessNoTalks(rooms.list(), [])]);
       if (changes !== this.#changes) return this.load();
-
-      // The older ones are kept only if this page reaches them, so that the list has no gap.
-      const last = nextCursor === null ? undefined : items.at(-1);
-      const seam = this.all.findIndex(({ id, at }) => id === last?.id && at === last.at);
-      const older = seam < 0 ? [] : without(this.all.slice(seam + 1), items);
-      this.all = [...items, ...older];
-      if (older.length === 0) this.#next = nextCursor;
+      const latest = new Set(chats.items.map(({ id }) => id));
+      const older = chats.next === null ? [] : this.#chats.filter(({ id }) => !latest.has(id) && !tables.some((room) => room.id === id));
+      this.#chats = [...chats.items.map(listedSession), ...older];
+      if (older.length === 0) this.#next = chats.next;
+      this.#rooms = tables.map(listedRoom);
       this.isLoaded = true;
     });
   }
 
   loadOlder(): Promise<void> {
     return this.#attempt(async () => {
-      const { items, nextCursor } = await namedPage(this.#next);
-      this.all = [...this.all, ...without(items, this.all)];
-      this.#next = nextCursor;
+      const { items, next } = await namedPage(this.#next);
+      const known = new Set(this.#chats.map(({ id }) => id));
+      this.#chats = [...this.#chats, ...items.filter(({ id }) => !known.has(id)).map(listedSession)];
+      this.#next = next;
     });
   }
 
@@ -107,13 +119,16 @@ class TalkList {
 
   retitle(id: string, title: string): void {
     this.#changes += 1;
-    this.all = this.all.map((talk) => (talk.id === id ? { ...talk, title } : talk));
+    const retitled = (talk: ListedTalk): ListedTalk => (talk.id === id ? { ...talk, title } : talk);
+    this.#chats = this.#chats.map(retitled);
+    this.#rooms = this.#rooms.map(retitled);
   }
 
   /** Removes a talk that was deleted or left. */
   forget(id: string): void {
     this.#changes += 1;
-    this.all = this.all.filter((talk) => talk.id !== id);
+    this.#chats = this.#chats.filter((talk) => talk.id !== id);
+    this.#rooms = this.#rooms.filter((talk) => talk.id !== id);
   }
 
   async #attempt(load: () => Promise<void>): Promise<void> {

@@ -7,7 +7,7 @@ import { LineMarks } from './marks.svelte';
 function longChat() {
   const takenBack = new Set<number>();
   const orders = Array.from({ length: 5_000 }, (_, at) => at + 1);
-  const wire = (order: number): WireLine => ({ id: `${order}`, order, role: 'ai', content: 'Hello.', timestamp: 'now', seat: 2, from: 'Ines', to: [], whisper: false, heard_by: [], withheld: takenBack.has(order) ? 'taken_back' : null });
+  const wire = (order: number): WireLine => ({ id: `${order}`, order, role: 'ai', content: 'Hello.', timestamp: 'now', withheld: takenBack.has(order) ? 'taken_back' : null });
   const fetchPage = vi.fn(async (before: number, limit: number) => orders.slice(0, before - 1).slice(-Math.min(limit, 200)).map(wire));
   const talk = { lines: orders.map(wire).map(lineOf) };
   const marks = new LineMarks(talk, fetchPage);

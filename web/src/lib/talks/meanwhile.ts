@@ -4,8 +4,8 @@ import { ask, client, type World } from '../api/client';
 import { names, plural } from '../format';
 import { hasCompanions, hasTalks } from '../front';
 import { to } from '../route';
-import { listed } from './list.svelte';
-import { rooms } from './rooms';
+import { listedSession } from './list.svelte';
+import { sessions } from './sessions';
 import { ORDER_MAX } from './talk.svelte';
 
 export interface News {
@@ -33,12 +33,12 @@ export async function fetchNews(worlds: readonly World[]): Promise<News[]> {
 async function fetchCheckIns(): Promise<News[]> {
   const { items } = await ask(client.GET('/me/check-ins'));
   const written = items.slice(0, NEWS_MAX).map(async ({ character_id }): Promise<News[]> => {
-    const talk = await rooms.latestWith({ character: character_id }, ({ chat, last }) => chat === true && last !== undefined);
-    if (!talk) return [];
-    const lines = await rooms.linesBefore(talk.id, ORDER_MAX, 2);
+    const session = (await sessions.page(null, character_id)).items.find(({ lines }) => lines > 0);
+    if (!session) return [];
+    const lines = await sessions.linesBefore(session.id, ORDER_MAX, 2);
     const last = lines.at(-1);
     if (!last || last.deleted || lines.some(({ role }) => role !== 'ai')) return [];
-    const { path, name } = listed(talk);
+    const { path, name } = listedSession(session);
     return [{ key: last.id, path, text: `${name} wrote to you`, detail: last.content, at: last.timestamp }];
   });
   return (await Promise.all(written)).flat();

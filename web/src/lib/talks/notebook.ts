@@ -31,6 +31,6 @@ export const inOrder = (entries: readonly Entry[]): Entry[] =>
   entries.toSorted((a, b) => Number(b.pinned) - Number(a.pinned) || Date.parse(b.at) - Date.parse(a.at));
 
 /** What was recalled for an answer, best first. */
-export async function recalledFor(id: string, line: string): Promise<Entry[]> {
-  return (await ask(client.GET('/me/rooms/{id}/messages/{line}/recalled', { params: { path: { id, line } } }))).items;
+export async function recalledFor(kind: 'sessions' | 'rooms', id: string, line: string): Promise<Entry[]> {
+  return (await ask(client.GET(`/me/${kind}/{id}/messages/{line}/recalled`, { params: { path: { id, line } } }))).items;
 }

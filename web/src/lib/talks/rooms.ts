@@ -1,7 +1,7 @@
-// A signed-in person's requests about their talks, which are all rooms.
+// A signed-in person's requests about rooms.
 
-import { ask, client, type List } from '../api/client';
-import type { components, paths } from '../api/schema';
+import { ask, client } from '../api/client';
+import type { components } from '../api/schema';
 import type { DetailChanges } from './details';
 
 type Schemas = components['schemas'];
@@ -10,10 +10,6 @@ export type Member = Schemas['RoomMemberShape'];
 export type RoomLine = Schemas['RoomLineShape'];
 /** What somebody's face is drawn from. `companion` is the id of a person's own copy of a character. */
 export type Likeness = { name: string; role: string; character?: string | null; character_id?: string; companion?: string | null; thumbnail?: string | null };
-
-type RoomQuery = NonNullable<paths['/me/rooms']['get']['parameters']['query']>;
-
-const PAGE = 50;
 
 const inRoom = (id: string) => ({ params: { path: { id } } });
 const atSeat = (id: string, seat: number) => ({ params: { path: { id, seat } } });
@@ -24,27 +20,16 @@ export const invitationLinks = new Map<string, string>();
 /** The links for which the owner has said whether to share the story so far. */
 export const settledLinks = new Set<string>();
 
-/** The character whom a chat is with; undefined for a table. */
-export const partnerOf = ({ chat, members }: Room): Member | undefined => (chat ? members.find(({ role }) => role === 'ai') : undefined);
+/** Ids of chats that became rooms on this page, until those are opened. */
+export const newRooms = new Set<string>();
 
-function keepLink(room: Room): Room {
+export function keepLink(room: Room): Room {
   if (room.link) invitationLinks.set(room.id, room.link);
   return room;
 }
 
-/** The wanted talks of the first page that has any, the latest first. A chat in which nothing was said or chosen is never wanted. */
-async function firstPage(query: RoomQuery, isWanted: (room: Room) => boolean): Promise<List<Room>> {
-  const page = await ask(client.GET('/me/rooms', { params: { query: { chats: true, limit: PAGE, ...query } } }));
-  const items = page.items.filter((room) => !room.untouched && isWanted(room));
-  const { nextCursor } = page;
-  return items.length > 0 || nextCursor === null ? { items, nextCursor } : firstPage({ ...query, cursor: nextCursor }, isWanted);
-}
-
 export const rooms = {
-  page: (cursor: string | null) => firstPage(cursor === null ? {} : { cursor }, () => true),
-  /** The person's latest own talk that has this character and is wanted. `character` is an id, or a slug of `world`. */
-  latestWith: async (who: { character: string; world?: string }, isWanted: (room: Room) => boolean): Promise<Room | undefined> =>
-    (await firstPage(who, (room) => room.is_owner && isWanted(room))).items[0],
+  list: async () => (await ask(client.GET('/me/rooms'))).items,
   create: async (body: Schemas['RoomRequest']) => keepLink(await ask(client.POST('/me/rooms', { body }))),
   preview: (invite: string) => ask(client.POST('/api/invitations/preview', { body: { invite } })),
   join: (invite: string) => ask(client.POST('/me/rooms/join', { body: { invite } })),

@@ -11,7 +11,7 @@ import { excerpt, matches } from './search';
 import { pathOf, press, takePress, targetOf } from './target';
 import { LineWindow, SHOWN_FIRST, SHOWN_MAX } from './window.svelte';
 
-const line = (order: number, more = {}): TalkLine => lineOf({ id: `line-${order}`, order, role: 'ai', content: 'Hello.', timestamp: 'now', seat: 1, from: 'Tony', to: [], whisper: false, heard_by: [], ...more });
+const line = (order: number, more = {}): TalkLine => lineOf({ id: `line-${order}`, order, role: 'ai', content: 'Hello.', timestamp: 'now', ...more });
 const orders = (lines: readonly TalkLine[]): number[] => lines.map(({ order }) => order);
 
 describe('frames', () => {
@@ -27,10 +27,10 @@ describe('frames', () => {
 });
 
 describe('lines', () => {
-  it('have their seating, and versions if they were regenerated', () => {
-    const regenerated = line(1, { seat: 2, from: 'Ines', heard_by: ['Ann'], versions: ['a', 'b'], chosen: 1 });
-    expect(regenerated).toMatchObject({ versions: { count: 2, chosen: 1 }, seating: { seat: 2, from: 'Ines', isWhisper: false } });
-    expect(line(1).versions).toBeNull();
+  it('have the same shape in chats and rooms, except for the seating', () => {
+    const atTable = line(1, { seat: 2, from: 'Ines', heard_by: ['Ann'], versions: ['a', 'b'], chosen: 1 });
+    expect(atTable).toMatchObject({ versions: { count: 2, chosen: 1 }, seating: { seat: 2, from: 'Ines', isWhisper: false } });
+    expect(line(1)).toEqual({ ...atTable, versions: null, seating: null });
   });
 
   it('are merged in order and without duplicates', () => {

@@ -5,11 +5,11 @@
   import { plural } from '../../lib/format';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import type { AnyTalk } from '../../lib/talks/company';
   import ConfirmAccusation from './ConfirmAccusation.svelte';
 
   /** Offers to make the accusation that the player's latest line has put into words. */
-  let { world, talk, found }: { world: World; talk: Talk; found: Case | null } = $props();
+  let { world, talk, found }: { world: World; talk: AnyTalk; found: Case | null } = $props();
 
   /** An accusation from before the talk was opened, or one that was cancelled, doesn't open the dialog by itself. */
   let settled = $state(untrack(() => talk.lines.map(({ id }) => id)));

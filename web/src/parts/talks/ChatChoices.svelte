@@ -3,10 +3,10 @@
   import { describeError } from '../../lib/api/plain';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
+  import type { ChatTalk } from '../../lib/talks/chat.svelte';
   import type { Company } from '../../lib/talks/company';
   import { talkList } from '../../lib/talks/list.svelte';
-  import { rooms } from '../../lib/talks/rooms';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { sessions } from '../../lib/talks/sessions';
   import Confirm from '../Confirm.svelte';
   import ChatFiles from './ChatFiles.svelte';
   import BringCharacters from './seats/BringCharacters.svelte';
@@ -14,7 +14,7 @@
   /**
    * Actions for a talk for two: turn it into a table for several, begin a new talk, or delete it.
    */
-  let { talk, company }: { talk: Talk; company: Company } = $props();
+  let { talk, company }: { talk: ChatTalk; company: Company } = $props();
 
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
@@ -37,7 +37,7 @@
   }
 
   async function drop(id: string): Promise<void> {
-    await rooms.delete(id);
+    await sessions.delete(id);
     talkList().forget(id);
     router.go(to.talks(), { replace: true });
   }
@@ -54,17 +54,17 @@
 {/if}
 <section>
   <h3>As a file</h3>
-  <ChatFiles {talk} character={talk.character ?? ''} {name} />
+  <ChatFiles {talk} {name} />
 </section>
 <section>
   {#if failure}<p class="danger" role="alert">{failure}</p>{/if}
-  {#if character && talk.id !== null}<a class="button" href={to.chatWith(character.id)}>Begin a new talk</a>{/if}
-  {#if talk.id !== null}<button type="button" class="button danger" onclick={() => (isConfirmingDelete = true)}>Delete this talk</button>{/if}
+  {#if character && talk.session !== null}<a class="button" href={to.chatWith(character.id)}>Begin a new talk</a>{/if}
+  {#if talk.session !== null}<button type="button" class="button danger" onclick={() => (isConfirmingDelete = true)}>Delete this talk</button>{/if}
 </section>
 
-{#if isConfirmingDelete && talk.id !== null}
-  {const id = $derived(talk.id)}
-  <Confirm title="Delete the talk with {name}?" text="Everything said in it is deleted permanently. Branches keep their copies." drop={() => drop(id)} onclose={() => (isConfirmingDelete = false)} />
+{#if isConfirmingDelete && talk.session !== null}
+  {const session = $derived(talk.session)}
+  <Confirm title="Delete the talk with {name}?" text="Everything said in it is deleted permanently. Branches keep their copies." drop={() => drop(session)} onclose={() => (isConfirmingDelete = false)} />
 {/if}
 
 <style>

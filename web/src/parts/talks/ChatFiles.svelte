@@ -3,15 +3,15 @@
   import { plural } from '../../lib/format';
   import { me } from '../../lib/me.svelte';
   import { to } from '../../lib/route';
+  import type { ChatTalk } from '../../lib/talks/chat.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
-  import { chats, type ImportEstimate } from '../../lib/talks/chats';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { type ImportEstimate, sessions } from '../../lib/talks/sessions';
   import FileField from '../you/FileField.svelte';
   import ImportQuestion from './ImportQuestion.svelte';
   import TalkDownloads from './TalkDownloads.svelte';
 
-  /** Downloads this chat, or imports another one with its character, whose id and name are given. */
-  let { talk, character, name }: { talk: Talk; character: string; name: string } = $props();
+  /** Downloads this chat, or imports another one with its character, who is called `name`. */
+  let { talk, name }: { talk: ChatTalk; name: string } = $props();
 
   /** So few calls cost about as much as the next answers do. */
   const UNASKED_CALLS_MAX = 2;
@@ -22,7 +22,7 @@
   let hasSummaries = $state(true);
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
-  let imported = $state.raw<Awaited<ReturnType<typeof chats.import>> | null>(null);
+  let imported = $state.raw<Awaited<ReturnType<typeof sessions.import>> | null>(null);
 
   /** Runs a step of importing `file`, in place of whatever was shown before. */
   async function attempt(file: File, step: () => Promise<void>): Promise<void> {
@@ -41,7 +41,7 @@
   async function store(file: File, separate: boolean, summaries: boolean): Promise<void> {
     // SillyTavern keeps a chat's title only as the name of its file.
     const title = /^(.+)\.jsonl$/i.exec(file.name)?.[1];
-    imported = await chats.import(character, file, { separate, summaries, ...(title ? { title } : {}) });
+    imported = await sessions.import(talk.character, file, { separate, summaries, ...(title ? { title } : {}) });
     hasSummaries = summaries;
     void talkList().load();
   }
@@ -55,7 +55,7 @@
   async function bring(file: File, separate: boolean): Promise<void> {
     focusField();
     await attempt(file, async () => {
-      const estimate = await chats.estimateImport(character, file, separate);
+      const estimate = await sessions.estimateImport(talk.character, file, separate);
       if (estimate.total.calls > UNASKED_CALLS_MAX) question = { file, separate, estimate };
       else await store(file, separate, true);
     });
@@ -75,7 +75,7 @@
   }
 </script>
 
-{#if talk.id !== null}<TalkDownloads id={talk.id} />{/if}
+{#if talk.session !== null}<TalkDownloads id={talk.session} />{/if}
 {#if me.isGuest}
   <p class="soft">To import a talk, you need an account.</p>
 {:else if talk.state !== 'ended'}

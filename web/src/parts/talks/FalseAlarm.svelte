@@ -1,8 +1,8 @@
 <script lang="ts">
   import { describeError } from '../../lib/api/plain';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import type { AnyTalk } from '../../lib/talks/company';
 
-  let { talk, ondone }: { talk: Talk; ondone?: () => void } = $props();
+  let { talk, ondone }: { talk: AnyTalk; ondone?: () => void } = $props();
 
   let failure = $state<string | null>(null);
 
@@ -10,6 +10,8 @@
     failure = null;
     try {
       await talk.dismissAlarm();
+      // An idle talk has no connection, so open one to receive the changed lines.
+      talk.open();
       ondone?.();
     } catch (error) {
       failure = describeError(error);

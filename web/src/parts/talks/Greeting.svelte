@@ -4,8 +4,7 @@
   import { describeError } from '../../lib/api/plain';
   import { withLiteralNames } from '../../lib/markdown/entities';
   import { me } from '../../lib/me.svelte';
-  import { type Company, greetingsOf } from '../../lib/talks/company';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { type AnyTalk, type Company, greetingsOf } from '../../lib/talks/company';
   import { personas } from '../../lib/you/personas.svelte';
   import Confirm from '../Confirm.svelte';
   import Line from './Line.svelte';
@@ -17,7 +16,7 @@
    * The greeting that opens a talk. The owner may edit it, and until something is said, choose among the
    * card's greetings.
    */
-  let { talk, company }: { talk: Talk; company: Company } = $props();
+  let { talk, company }: { talk: AnyTalk; company: Company } = $props();
 
   let isBusy = $state(false);
   let isEditing = $state(false);
@@ -28,13 +27,13 @@
   const { faces } = $derived(company);
   const greeter = $derived('others' in faces ? faces.others.find(({ role }) => role === 'ai') : undefined);
   const others = $derived('others' in faces ? faces.others.map(({ name }) => name) : []);
-  const greeting = $derived(talk.room ? talk.room.greeting : (company.character?.greeting ?? company.character?.hello));
-  const text = $derived(withLiteralNames(greeting ?? '', [me.account?.name, personas().in(talk.room)?.name, ...others]));
+  const greeting = $derived(talk.details ? talk.details.greeting : (company.character?.greeting ?? company.character?.hello));
+  const text = $derived(withLiteralNames(greeting ?? '', [me.account?.name, personas().in(talk.details)?.name, ...others]));
   const mayEdit = $derived(talk.isOwner && !talk.isOnlyPlayed && talk.state !== 'ended');
   const mayChoose = $derived(mayEdit && talk.isFresh);
   /** A card without a first message opens with silence, which can be chosen too. */
   const numbers = $derived(mayChoose ? [...new Set([0, ...greetingsOf(talk, company).map(({ number }) => number)])] : []);
-  const chosen = $derived(Math.max(0, numbers.indexOf(talk.room?.greeting_number ?? 0)));
+  const chosen = $derived(Math.max(0, numbers.indexOf(talk.details?.greeting_number ?? 0)));
 
   async function choose(at: number): Promise<void> {
     const open = talk;
@@ -69,7 +68,7 @@
   </Line>
 {/if}
 {#if numbers.length > 1 && !isEditing}
-  <li class="soft">Greeting <Versions of="greeting" count={numbers.length} {chosen} isHeld={isBusy} onchoose={(at) => (talk.room?.greeting_edited ? (replacement = at) : choose(at))} /></li>
+  <li class="soft">Greeting <Versions of="greeting" count={numbers.length} {chosen} isHeld={isBusy} onchoose={(at) => (talk.details?.greeting_edited ? (replacement = at) : choose(at))} /></li>
 {/if}
 {#if replacement !== null}
   {const at = $derived(replacement)}

@@ -1,18 +1,18 @@
 <script lang="ts">
-  import type { Company } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, idOf } from '../../lib/talks/company';
   import { crisisHelp } from '../../lib/talks/help';
-  import type { Talk } from '../../lib/talks/talk.svelte';
   import Sheet from '../Sheet.svelte';
   import FalseAlarm from './FalseAlarm.svelte';
   import HelpNote from './HelpNote.svelte';
 
-  let { talk, company, onclose }: { talk: Talk; company: Company; onclose: () => void } = $props();
+  let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
 
   /** Shown until the server responds, or if it can't be reached. */
   const WITHOUT_SERVER = 'If somebody is in danger right now, call your local emergency number. findahelpline.com has helplines for many countries.';
 
   const world = $derived(company.world?.name);
-  const asked = $derived(world === undefined ? null : crisisHelp(world, talk.id).catch(() => null));
+  const talkId = $derived(idOf(talk));
+  const asked = $derived(world === undefined ? null : crisisHelp(world, talkId).catch(() => null));
 </script>
 
 <Sheet title="Crisis help" about="Real people to call, for real emergencies and hard times" {onclose}>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { plural } from '../../lib/format';
   import { inMoney } from '../../lib/model/limits';
-  import type { ImportEstimate } from '../../lib/talks/chats';
+  import type { ImportEstimate } from '../../lib/talks/sessions';
 
   /** Says what the summaries of a long chat will take, and asks whether to write them. The answer null cancels the import. */
   let { fileName, estimate, name, onanswer }: { fileName: string; estimate: ImportEstimate; name: string; onanswer: (summaries: boolean | null) => void } = $props();

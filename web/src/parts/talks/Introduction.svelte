@@ -2,10 +2,11 @@
   import LifeBuoy from '@lucide/svelte/icons/life-buoy';
   import { casts } from '../../lib/casts.svelte';
   import { plainOf } from '../../lib/markdown/plain';
-  import type { Company } from '../../lib/talks/company';
+  import { ChatTalk } from '../../lib/talks/chat.svelte';
+  import type { AnyTalk, Company } from '../../lib/talks/company';
   import { withoutModel } from '../../lib/talks/company';
   import { talkList } from '../../lib/talks/list.svelte';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
   import Greeting from './Greeting.svelte';
   import NoModelNote from './NoModelNote.svelte';
@@ -13,7 +14,7 @@
   import TalkFace from './TalkFace.svelte';
 
   /** Shown before the first line: who the talk is with. */
-  let { talk, company }: { talk: Talk; company: Company } = $props();
+  let { talk, company }: { talk: AnyTalk; company: Company } = $props();
 
   const { character, faces, world } = $derived(company);
   const slugs = $derived('others' in faces ? faces.others.map((member) => member.character) : [character?.slug]);
@@ -23,9 +24,9 @@
   const isScripted = $derived(world?.model === null && withoutModel(talk, company).length === 0);
   const about = $derived((character ?? cast[0])?.about);
   const isCard = $derived(character !== null && (character.own || character.style === 'roleplay'));
-  const asksForStory = $derived(talk.isFresh && !talk.isOnlyPlayed && isCard && talkList().all.some((other) => other.kind === 'chat' && other.character === talk.character && other.id !== talk.id));
+  const asksForStory = $derived(talk instanceof ChatTalk && talk.isFresh && !talk.isOnlyPlayed && isCard && talkList().all.some((other) => other.kind === 'chat' && other.character === talk.character && other.id !== talk.session));
   const advice = $derived.by(() => {
-    if (talk.room?.joined_in) return 'They may pass on what you say aloud.';
+    if (talk instanceof RoomTalk && talk.room?.joined_in) return 'They may pass on what you say aloud.';
     return isForTwo ? '' : 'Call somebody by name, and they answer.';
   });
 </script>
@@ -38,10 +39,10 @@
     {#if isScripted}Without a language model they follow a script, which answers the offered questions best.{/if}
     {#if world && !world.takesModel}This world is always scripted, even if a model is connected.{/if}
     {advice}
-    {#if talk.room?.separate && !asksForStory}This talk is kept apart from your others.{:else if talk.room?.blank}This talk began without memories: nothing from other talks is recalled in it.{/if}
+    {#if talk.details?.separate && !asksForStory}This talk is kept apart from your others.{:else if talk.details?.blank}This talk began without memories: nothing from other talks is recalled in it.{/if}
   </p>
   <p class="soft note"><span class="buoy"><LifeBuoy size={15} aria-hidden="true" /></span> <i>Crisis help</i> lists helplines, for real emergencies and hard times.</p>
-  {#if asksForStory && character}<StoryChoice {talk} character={character.id} name={company.name} />{/if}
+  {#if asksForStory && talk instanceof ChatTalk}<StoryChoice {talk} name={company.name} />{/if}
   <NoModelNote {talk} {company} />
   {#if isScripted && world?.takesModel}<ConnectButton inline />{/if}
 </li>

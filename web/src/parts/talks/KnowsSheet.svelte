@@ -4,7 +4,7 @@
   import { to } from '../../lib/route';
   import type { Company } from '../../lib/talks/company';
   import { audienceOf, type TalkLine } from '../../lib/talks/lines';
-  import type { Table } from '../../lib/talks/talk.svelte';
+  import type { RoomTalk } from '../../lib/talks/room.svelte';
   import Names from '../Names.svelte';
   import Sheet from '../Sheet.svelte';
   import Gossip from './seats/Gossip.svelte';
@@ -12,7 +12,7 @@
 
   interface Props {
     /** Null in a talk for two. */
-    table: Table | null;
+    table: RoomTalk | null;
     company: Company;
     line: TalkLine;
     onclose: () => void;
@@ -20,8 +20,8 @@
   let { table, company, line, onclose }: Props = $props();
 
   const { seating } = $derived(line);
-  const audience = $derived(table ? audienceOf(seating, table.members) : { heard: [line.role === 'ai' ? 'You' : company.name], missed: [] });
-  const mayTravel = $derived(table?.room.joined_in === true && seating.seat === table.room.you && !seating.isWhisper);
+  const audience = $derived(seating && table ? audienceOf(seating, table.members) : { heard: [line.role === 'ai' ? 'You' : company.name], missed: [] });
+  const mayTravel = $derived(table?.room?.joined_in === true && seating?.seat === table.room.you && !seating.isWhisper);
   const words = $derived(searchWordsOf(line.text));
 </script>
 
@@ -29,7 +29,7 @@
   <blockquote class="speech" dir="auto"><Words text={line.text} isAnswer={line.role === 'ai'} /></blockquote>
   <dl>
     <dt class="soft">Said by</dt>
-    <dd>{table ? seating.from : line.role === 'ai' ? company.name : 'You'}</dd>
+    <dd>{seating?.from ?? (line.role === 'ai' ? company.name : 'You')}</dd>
     <dt class="soft">Heard by</dt>
     <dd><Names names={audience.heard} /></dd>
     {#if audience.missed.length > 0}
@@ -41,7 +41,7 @@
       {#if mayTravel && table}
         <Gossip room={table.id} latest={table.lines.at(-1)?.order ?? 0} origin={line.id} />
       {:else}
-        {seating.isWhisper ? 'Never: it was a whisper.' : table?.room.joined_in ? 'You can see this only for your own lines.' : 'Never: it stays in this talk.'}
+        {seating?.isWhisper ? 'Never: it was a whisper.' : table?.room?.joined_in ? 'You can see this only for your own lines.' : 'Never: it stays in this talk.'}
       {/if}
     </dd>
   </dl>

@@ -7,11 +7,11 @@
   import { fullTime } from '../../lib/format';
   import { quotaInWords } from '../../lib/model/quota';
   import { router } from '../../lib/router.svelte';
-  import { type Company, isSoloStory, isUnattended } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, idOf, isSoloStory, isUnattended } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import { helpNotes } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
   import { worlds } from '../../lib/worlds.svelte';
   import NewNote from '../case/NewNote.svelte';
   import Confirm from '../Confirm.svelte';
@@ -37,7 +37,7 @@
   import Words from './Words.svelte';
 
   /** `notes` are those of the player's case, in a mystery. */
-  let { talk, company, notes = [] }: { talk: Talk; company: Company; notes?: readonly Note[] | undefined } = $props();
+  let { talk, company, notes = [] }: { talk: AnyTalk; company: Company; notes?: readonly Note[] | undefined } = $props();
 
   type Wanted = 'edit' | 'delete' | 'saves' | 'knows' | 'recalled' | 'prompt';
 
@@ -57,7 +57,7 @@
   let opened = $state<string | null>(null);
   let wanted = $state.raw<{ what: Wanted; line: TalkLine } | null>(null);
 
-  const table = $derived(talk.table);
+  const table = $derived(talk instanceof RoomTalk ? talk : null);
   const keepsBranches = $derived(isSoloStory(talk, company));
   const hasOtherPeople = $derived((table?.members.filter(({ role }) => role === 'user').length ?? 0) > 1);
   const editWarning = $derived(hasOtherPeople ? 'The line also changes in other people’s branches. Your own keep it as it was.' : undefined);
@@ -68,7 +68,7 @@
   const onlyCharacter = $derived(characters.length === 1 ? (characters[0]?.name ?? null) : null);
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
   /** So far the table has only the lines that were said before the user joined in. */
-  const isOverheard = $derived(Boolean(table?.room.joined_in) && talk.lines.every(({ role }) => role !== 'user'));
+  const isOverheard = $derived(Boolean(table?.room?.joined_in) && talk.lines.every(({ role }) => role !== 'user'));
   const helps = $derived(helpNotes(asBegun(talk.lines, talk.overtakers), (line) => line.role === 'user' && speakerOf(line) === 'own'));
   /** Only the latest alarm can be dismissed. */
   const latestAlarm = $derived(helps.pinned ? null : [...helps.below.keys()].at(-1));
@@ -94,14 +94,13 @@
   }
 
   const speakerOf = ({ role, seating }: TalkLine): 'ai' | 'own' | 'person' =>
-    role === 'ai' ? 'ai' : seating.seat === talk.room?.you ? 'own' : 'person';
-  const nameOf = ({ seating }: TalkLine): string => (table ? seating.from : company.name);
+    role === 'ai' ? 'ai' : seating === null || seating.seat === table?.room?.you ? 'own' : 'person';
   const isMarked = ({ withheld }: TalkLine): boolean => withheld !== null && withheld !== 'cleared';
   const namesAt = (seats: readonly number[] = []): string[] => seats.flatMap((seat) => table?.memberAt(seat)?.name ?? []);
 
   /** An answer to the only person at a table doesn't need to say whom it is for. */
   function addresseesOf({ seating }: TalkLine): readonly string[] {
-    if (seating.isWhisper) return seating.to;
+    if (seating === null || seating.isWhisper) return seating?.to ?? [];
     const isForOnlyPerson = people.length === 1 && seating.to.length === 1 && seating.to[0] === people[0]?.name;
     return isMixed && !isForOnlyPerson ? seating.to : [];
   }
@@ -109,11 +108,12 @@
   /** The notes that the player has gained from this answer. */
   function notesFrom({ role, at, seating }: TalkLine): readonly Note[] {
     if (role !== 'ai') return [];
-    return notes.filter((note) => note.talk === talk.id && note.from === seating.from && Date.parse(note.at) === Date.parse(at));
+    return notes.filter((note) => note.talk === idOf(talk) && note.from === (seating?.from ?? company.name) && Date.parse(note.at) === Date.parse(at));
   }
 
-  function formerNameOf({ seating }: TalkLine): string | null {
-    return seating.seat === talk.you?.seat && seating.from !== talk.you.name ? seating.from : null;
+  function formerNameOf({ seating, formerName }: TalkLine): string | null {
+    if (seating === null) return formerName;
+    return seating.seat === table?.you?.seat && seating.from !== table.you.name ? seating.from : null;
   }
 
   async function closeEditor(line: TalkLine): Promise<void> {
@@ -127,8 +127,8 @@
   }
 </script>
 
-{#snippet faceOf(seat: number, name: string, role: string)}
-  {#if table}
+{#snippet faceOf(seat: number | null | undefined, name: string, role: string)}
+  {#if table?.room}
     <MemberFace world={table.room.world} who={{ role, ...table.memberAt(seat), name }} size={FACE} />
   {:else}
     <TalkFace of={company.faces} size={FACE} />
@@ -141,9 +141,9 @@
 
 {#snippet said(line: TalkLine)}
   {const { seating } = $derived(line)}
-  {const name = $derived(nameOf(line))}
+  {const name = $derived(seating?.from ?? company.name)}
   {const anew = $derived(talk.rewriting?.line === line.id ? talk.rewriting.text : null)}
-  {const audience = $derived(table && audienceInShort(seating, table.members))}
+  {const audience = $derived(seating && table && audienceInShort(seating, table.members))}
   {const isLastAnswer = $derived(line.id === last?.id && line.role === 'ai' && !isOverheard)}
   {#snippet editor()}<LineEditor of={line.id} original={line.text} warning={editWarning} onsave={(text) => talk.edit(line, text)} onclose={() => closeEditor(line)} />{/snippet}
   {#snippet withheld()}{@render markOf(line)}{/snippet}
@@ -155,14 +155,14 @@
     formerName={formerNameOf(line)}
     {isMixed}
     to={addresseesOf(line)}
-    isWhisper={seating.isWhisper}
+    isWhisper={seating?.isWhisper}
     text={anew || line.text}
     stage={anew === '' ? 'unsent' : 'said'}
     isGrowing={anew !== null}
     editor={wanted?.what === 'edit' && wanted.line.id === line.id ? editor : undefined}
     withheld={isMarked(line) ? withheld : undefined}
   >
-    {#snippet face()}{@render faceOf(seating.seat, name, line.role)}{/snippet}
+    {#snippet face()}{@render faceOf(seating?.seat, name, line.role)}{/snippet}
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
     {#if line.isFallback}<span>· Scripted, since the language model gave no answer. {name} won’t remember this line, and another answer replaces it.</span>{/if}
@@ -246,7 +246,7 @@
 {:else if wanted?.what === 'saves' && company.world}
   <SavesSheet world={company.world.name} name={company.name} onclose={() => (wanted = null)} />
 {:else if wanted?.what === 'recalled'}
-  <RecalledSheet {talk} line={wanted.line.id} name={nameOf(wanted.line)} onclose={() => (wanted = null)} />
+  <RecalledSheet {talk} line={wanted.line.id} name={wanted.line.seating?.from ?? company.name} onclose={() => (wanted = null)} />
 {:else if wanted?.what === 'prompt'}
   <Later load={loadPrompt} props={{ talk, line: wanted.line.id, onclose: () => (wanted = null) }} as="sheet" />
 {:else if wanted?.what === 'knows'}

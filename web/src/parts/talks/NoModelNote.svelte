@@ -1,11 +1,10 @@
 <script lang="ts">
   import { names } from '../../lib/format';
   import { modelOffer } from '../../lib/model/offer.svelte';
-  import { type Company, withoutModel } from '../../lib/talks/company';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { type AnyTalk, type Company, withoutModel } from '../../lib/talks/company';
   import { worlds } from '../../lib/worlds.svelte';
 
-  let { talk, company }: { talk: Talk; company: Company } = $props();
+  let { talk, company }: { talk: AnyTalk; company: Company } = $props();
 
   const scripted = $derived(withoutModel(talk, company));
 </script>

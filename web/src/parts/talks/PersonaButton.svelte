@@ -1,20 +1,20 @@
 <script lang="ts">
   import VenetianMask from '@lucide/svelte/icons/venetian-mask';
   import { me } from '../../lib/me.svelte';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import type { AnyTalk } from '../../lib/talks/company';
   import { personas } from '../../lib/you/personas.svelte';
   import Later from '../Later.svelte';
   import PersonaFace from '../you/personas/PersonaFace.svelte';
 
   /** Shows who the user is in this talk, and lets them choose. */
-  let { talk }: { talk: Talk } = $props();
+  let { talk }: { talk: AnyTalk } = $props();
 
   const load = () => import('./PersonaSheet.svelte');
 
   let isOpen = $state(false);
 
-  const chosen = $derived(talk.room ? talk.room.persona : 'default');
-  const persona = $derived(personas().in(talk.room));
+  const chosen = $derived(talk.details ? talk.details.persona : 'default');
+  const persona = $derived(personas().in(talk.details));
   const label = $derived(persona ? `Your persona here: ${persona.name}` : 'Choose a persona');
 
   $effect(() => {

@@ -1,21 +1,22 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { describeError } from '../../lib/api/plain';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { ChatTalk } from '../../lib/talks/chat.svelte';
+  import type { AnyTalk } from '../../lib/talks/company';
   import { personas } from '../../lib/you/personas.svelte';
   import Fold from '../Fold.svelte';
   import Sheet from '../Sheet.svelte';
   import PersonaFace from '../you/personas/PersonaFace.svelte';
   import PersonaForm from '../you/personas/PersonaForm.svelte';
 
-  let { talk, onclose }: { talk: Talk; onclose: () => void } = $props();
+  let { talk, onclose }: { talk: AnyTalk; onclose: () => void } = $props();
 
   let failure = $state<string | null>(null);
 
   /** Empty if the user is themselves. */
-  const chosen = $derived(personas().in(talk.room)?.id ?? '');
+  const chosen = $derived(personas().in(talk.details)?.id ?? '');
   const about = $derived(
-    talk.isChat
+    talk instanceof ChatTalk
       ? 'The character learns your persona in this talk only. What the two of you say is remembered as usual.'
       : 'Everybody at the table sees its name. Its description shapes the answers that you hear, so the others may learn it from those.',
   );
@@ -26,6 +27,8 @@
     failure = null;
     try {
       await talk.change({ persona });
+      talk.marks.invalidate();
+      if (talk instanceof ChatTalk) talk.reintroduce();
       onclose();
     } catch (error) {
       failure = describeError(error);

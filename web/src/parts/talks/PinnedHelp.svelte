@@ -2,12 +2,12 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronUp from '@lucide/svelte/icons/chevron-up';
   import LifeBuoy from '@lucide/svelte/icons/life-buoy';
+  import type { AnyTalk } from '../../lib/talks/company';
   import type { HelpNoteSpan } from '../../lib/talks/notes';
-  import type { Talk } from '../../lib/talks/talk.svelte';
   import FalseAlarm from './FalseAlarm.svelte';
   import HelpText from './HelpText.svelte';
 
-  let { talk, help }: { talk: Talk; help: HelpNoteSpan | null } = $props();
+  let { talk, help }: { talk: AnyTalk; help: HelpNoteSpan | null } = $props();
 
   /** The alarm whose help was folded away. The help of a new one is open again. */
   let folded = $state<string | null>(null);

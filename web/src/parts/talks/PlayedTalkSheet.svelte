@@ -1,14 +1,13 @@
 <script lang="ts">
   import { to } from '../../lib/route';
-  import type { Company } from '../../lib/talks/company';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { type AnyTalk, type Company, idOf } from '../../lib/talks/company';
   import Sheet from '../Sheet.svelte';
   import TalkDownloads from './TalkDownloads.svelte';
 
   /** What is left of a talk's choices in a world whose players only play. */
-  let { talk, company, onclose }: { talk: Talk; company: Company; onclose: () => void } = $props();
+  let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
 
-  const id = $derived(talk.id);
+  const id = $derived(idOf(talk));
 </script>
 
 <Sheet title="This talk" about="In this game, what is said stays as it is." {onclose}>

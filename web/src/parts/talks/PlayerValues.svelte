@@ -2,10 +2,10 @@
   import { Answer } from '../../lib/api/answer.svelte';
   import { ask, client } from '../../lib/api/client';
   import { me } from '../../lib/me.svelte';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import type { AnyTalk } from '../../lib/talks/company';
 
   /** Shows the player's values in a world that has any. */
-  let { talk, world }: { talk: Talk; world: string } = $props();
+  let { talk, world }: { talk: AnyTalk; world: string } = $props();
 
   const playthrough = new Answer(
     () => {

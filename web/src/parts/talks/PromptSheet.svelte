@@ -3,16 +3,18 @@
   import { ask, client } from '../../lib/api/client';
   import { describeError } from '../../lib/api/plain';
   import { count, plural } from '../../lib/format';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { ChatTalk } from '../../lib/talks/chat.svelte';
+  import { type AnyTalk, idOf } from '../../lib/talks/company';
   import Fold from '../Fold.svelte';
   import Sheet from '../Sheet.svelte';
 
   /** `line` is the id of an answer. */
-  let { talk, line, onclose }: { talk: Talk; line: string; onclose: () => void } = $props();
+  let { talk, line, onclose }: { talk: AnyTalk; line: string; onclose: () => void } = $props();
 
   const prompt = new Answer(() => {
-    const params = { path: { id: talk.id ?? '', line } };
-    return ask(client.GET('/me/rooms/{id}/messages/{line}/prompt', { params }));
+    const params = { path: { id: idOf(talk) ?? '', line } };
+    const path = talk instanceof ChatTalk ? '/me/sessions/{id}/messages/{line}/prompt' : '/me/rooms/{id}/messages/{line}/prompt';
+    return ask(client.GET(path, { params }));
   });
 
   let summary = $derived(prompt.value?.summary ?? '');
@@ -22,10 +24,11 @@
 
   async function correct(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    const params = { path: { id: talk.id ?? '', line } };
+    const params = { path: { id: idOf(talk) ?? '', line } };
+    const path = talk instanceof ChatTalk ? '/me/sessions/{id}/messages/{line}/summary' : '/me/rooms/{id}/messages/{line}/summary';
     try {
       const text = summary;
-      if (text !== savedSummary) await ask(client.PUT('/me/rooms/{id}/messages/{line}/summary', { params, body: { text } }));
+      if (text !== savedSummary) await ask(client.PUT(path, { params, body: { text } }));
       savedSummary = text;
       outcome = 'Saved. The story goes on from your summary.';
     } catch (error) {

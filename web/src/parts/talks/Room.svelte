@@ -14,9 +14,9 @@
   import { router } from '../../lib/router.svelte';
   import { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import type { ClosedWorld } from '../../lib/talks/closed.svelte';
-  import { type Company, charactersOf } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, idOf, charactersOf } from '../../lib/talks/company';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
   import { invitationLinks } from '../../lib/talks/rooms';
-  import type { Talk } from '../../lib/talks/talk.svelte';
   import { voicedInTalk } from '../../lib/voice/assigned.svelte';
   import CasePanel from '../case/CasePanel.svelte';
   import Questions from '../case/Questions.svelte';
@@ -42,7 +42,7 @@
   import WhoJoins from './WhoJoins.svelte';
 
   interface Props {
-    talk: Talk;
+    talk: AnyTalk;
     company: Company;
     /** Its world, if that is closed. */
     closed: ClosedWorld | null;
@@ -54,7 +54,7 @@
   const isWide = new MediaQuery('(min-width: 80rem)');
   let lines: Lines | undefined = $state();
   /** If the user has just created an invitation link, open the sheet that shows it. */
-  let showsSeats = $state(untrack(() => talk.wasChat && invitationLinks.has(talk.id ?? '')));
+  let showsSeats = $state(untrack(() => talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
   let hasSpoken = $state(false);
   let showsMenu = $state(false);
   let showsNotes = $state(false);
@@ -64,9 +64,10 @@
 
   /** In a mystery, the notebook takes the space beside the talk. */
   const caseWorld = $derived(company.world?.mystery ? company.world : null);
-  const table = $derived(talk.table);
+  const table = $derived(talk instanceof RoomTalk ? talk : null);
   const characterId = $derived(company.character?.id ?? null);
-  const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId, talk.id === null ? {} : { talk: talk.id }));
+  const talkId = $derived(idOf(talk));
+  const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId, talkId === null ? {} : { talk: talkId }));
   const listeners = $derived(table?.members.filter((one) => one.role === 'user' && one.present && one !== table.you).map(({ name }) => name) ?? []);
   const whisperedTo = $derived(table?.members.filter(({ seat }) => talk.whisper?.includes(seat)) ?? []);
   const label = $derived.by(() => {
@@ -78,7 +79,7 @@
   const found = new Answer(
     () => {
       void talk.lines;
-      return caseWorld && readCase(caseWorld, talk.id);
+      return caseWorld && readCase(caseWorld, idOf(talk));
     },
     { keeps: true },
   );
@@ -194,7 +195,7 @@
     </Sheet>
   {/if}
   {#if company.world && showsSaves}<SavesSheet world={company.world.name} name={company.name} onclose={() => (showsSaves = false)} />{/if}
-  {#if table && showsSeats}
+  {#if table?.room && showsSeats}
     <Sheet title="Seats and invitation" about="Who is at this table, and who may join it" onclose={() => (showsSeats = false)}>
       <SeatsPanel talk={table} room={table.room} />
     </Sheet>

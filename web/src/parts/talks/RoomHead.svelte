@@ -4,12 +4,11 @@
   import { listPlace } from '../../lib/characters/place';
   import { heading } from '../../lib/heading';
   import { to } from '../../lib/route';
-  import { isStory, standing, type Company, charactersOf } from '../../lib/talks/company';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { isStory, standing, type AnyTalk, type Company, charactersOf } from '../../lib/talks/company';
   import TalkFace from './TalkFace.svelte';
 
   /** `children` are the buttons for the whole talk. */
-  let { talk, company, children }: { talk: Talk; company: Company; children: Snippet } = $props();
+  let { talk, company, children }: { talk: AnyTalk; company: Company; children: Snippet } = $props();
 
   const back = $derived.by(() => {
     if (company.world?.mystery) return { address: to.world(company.world.name), label: 'Back to the scene' };

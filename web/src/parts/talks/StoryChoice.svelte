@@ -1,21 +1,21 @@
 <script lang="ts">
   import { describeError } from '../../lib/api/plain';
   import { keepsApart, rememberApart } from '../../lib/talks/apart';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import type { ChatTalk } from '../../lib/talks/chat.svelte';
 
   /** Asks whether a further talk with a card is a new story. Until that is answered, it goes on from the others. */
-  let { talk, character, name }: { talk: Talk; character: string; name: string } = $props();
+  let { talk, name }: { talk: ChatTalk; name: string } = $props();
 
   const isApart = $derived.by(() => {
-    const { room } = talk;
-    const remembered = keepsApart(talk.account, character);
-    if (room === null) return remembered;
-    return room.separate ?? (remembered === null ? null : false);
+    const { details } = talk;
+    const remembered = keepsApart(talk.account, talk.character);
+    if (details === null) return remembered;
+    return details.separate ?? (remembered === null ? null : false);
   });
 
   async function choose(separate: boolean): Promise<void> {
     try {
-      rememberApart(talk.account, character, separate);
+      rememberApart(talk.account, talk.character, separate);
       await talk.change({ separate });
     } catch (error) {
       talk.failure = describeError(error);

@@ -5,27 +5,27 @@
   import { me } from '../../lib/me.svelte';
   import { to } from '../../lib/route';
   import { keepsApart } from '../../lib/talks/apart';
-  import { type Company, isStory, charactersOf } from '../../lib/talks/company';
+  import { ChatTalk } from '../../lib/talks/chat.svelte';
+  import { type AnyTalk, type Company, isStory, charactersOf } from '../../lib/talks/company';
   import { DATE_CHARS_MAX, type DetailChanges, formatDate, NOTE_CHARS_MAX, parseDate, TITLE_CHARS_MAX } from '../../lib/talks/details';
   import { talkList } from '../../lib/talks/list.svelte';
-  import type { Talk } from '../../lib/talks/talk.svelte';
   import Sheet from '../Sheet.svelte';
   import CardButton from './CardButton.svelte';
   import ChatChoices from './ChatChoices.svelte';
   import TalkDownloads from './TalkDownloads.svelte';
 
   /** The settings that the owner can change for a talk. */
-  let { talk, company, onclose }: { talk: Talk; company: Company; onclose: () => void } = $props();
+  let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
 
-  const id = $derived(talk.id);
+  const id = $derived(talk instanceof ChatTalk ? talk.session : talk.id);
   // The list knows the title that a chat got from its first line.
   const before = untrack(() => ({
-    title: talkList().all.find((one) => one.id === id)?.title ?? talk.room?.title ?? '',
-    note: talk.room?.note ?? '',
-    replyLength: talk.room?.reply_length ?? 'auto',
-    date: talk.room?.date ?? '',
+    title: talkList().all.find((one) => one.id === id)?.title ?? talk.details?.title ?? '',
+    note: talk.details?.note ?? '',
+    replyLength: talk.details?.reply_length ?? 'auto',
+    date: talk.details?.date ?? '',
     story: isStory(talk, company),
-    separate: talk.room ? talk.room.separate === true : talk.character !== null && keepsApart(talk.account, talk.character) === true,
+    separate: talk.details ? talk.details.separate === true : talk instanceof ChatTalk && keepsApart(talk.account, talk.character) === true,
   }));
 
   let title = $state(before.title);
@@ -48,7 +48,7 @@
 
     try {
       if (Object.keys(changes).length > 0) await talk.change(changes);
-      if (id !== null && 'title' in changes) talkList().retitle(id, talk.room?.title ?? title);
+      if (id !== null && 'title' in changes) talkList().retitle(id, talk.details?.title ?? title);
       onclose();
     } catch (error) {
       failure = describeError(error);
@@ -56,7 +56,7 @@
   }
 </script>
 
-<Sheet title="This talk" about={talk.isChat ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the story.'} {onclose}>
+<Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the story.'} {onclose}>
   <div class="cards">
     {#each charactersOf(talk, company) as { character }, index (index)}{#if character}<CardButton {character} hasWords />{/if}{/each}
   </div>
@@ -116,12 +116,12 @@
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     <button type="submit" class="button">Save</button>
   </form>
-  {#if !talk.table}
+  {#if talk instanceof ChatTalk}
     <ChatChoices {talk} {company} />
   {:else}
     <section>
       <h3>As a file</h3>
-      <TalkDownloads id={talk.table.id} />
+      <TalkDownloads id={talk.id} />
       <p class="soft">The file has what you heard. To import it, open a chat with one of its characters, and press ⋯ there.</p>
     </section>
   {/if}

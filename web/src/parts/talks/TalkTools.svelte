@@ -5,8 +5,8 @@
   import { me } from '../../lib/me.svelte';
   import { describeError } from '../../lib/api/plain';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
-  import type { Company } from '../../lib/talks/company';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { ChatTalk } from '../../lib/talks/chat.svelte';
+  import type { AnyTalk, Company } from '../../lib/talks/company';
   import AcquaintanceSheet from './AcquaintanceSheet.svelte';
   import CardButton from './CardButton.svelte';
   import HelpSheet from './HelpSheet.svelte';
@@ -14,7 +14,7 @@
   import TalkSheet from './TalkSheet.svelte';
 
   /** `acquaintance` is null in a mystery, and at a table, where each seat has its own notebook. */
-  let { talk, company, acquaintance }: { talk: Talk; company: Company; acquaintance: Acquaintance | null } = $props();
+  let { talk, company, acquaintance }: { talk: AnyTalk; company: Company; acquaintance: Acquaintance | null } = $props();
 
   let opened = $state<'acquaintance' | 'help' | 'talk' | 'played' | null>(null);
   const onclose = (): null => (opened = null);
@@ -22,7 +22,7 @@
 
   async function openNotebook(): Promise<void> {
     try {
-      await talk.prepareNotebook();
+      if (talk instanceof ChatTalk) await talk.prepareNotebook();
       opened = 'acquaintance';
     } catch (error) {
       talk.failure = describeError(error);

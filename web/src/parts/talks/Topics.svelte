@@ -1,19 +1,21 @@
 <script lang="ts">
   import { Answer } from '../../lib/api/answer.svelte';
   import { ask, client } from '../../lib/api/client';
+  import { type AnyTalk, idOf } from '../../lib/talks/company';
   import { offersAt } from '../../lib/talks/offers';
-  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
   import OfferedLines from './OfferedLines.svelte';
 
   /** The questions that the server offers. At a table, `seat` is that of the character whom they are for. */
-  let { talk, onask }: { talk: Talk; onask: (line: string, seat?: number) => void } = $props();
+  let { talk, onask }: { talk: AnyTalk; onask: (line: string, seat?: number) => void } = $props();
 
-  const table = $derived(talk.table);
+  const table = $derived(talk instanceof RoomTalk ? talk : null);
 
   const offered = new Answer(
     () => {
       const { lines } = talk;
-      const query = talk.id === null ? { character: talk.character ?? '' } : { talk: talk.id };
+      const id = idOf(talk);
+      const query = talk instanceof RoomTalk ? { talk: talk.id } : id === null ? { character: talk.character } : { talk: id };
       const asked = lines.findLast(({ role }) => role === 'user')?.id;
       return ask(client.GET('/me/topics', { params: { query } })).then(({ topics }) => ({ topics, asked }));
     },

@@ -2,13 +2,13 @@
   import { onMount } from 'svelte';
   import { describeError } from '../../lib/api/plain';
   import { me } from '../../lib/me.svelte';
-  import type { Table } from '../../lib/talks/talk.svelte';
+  import type { RoomTalk } from '../../lib/talks/room.svelte';
   import { personas } from '../../lib/you/personas.svelte';
   import GuestName from './GuestName.svelte';
 
   // Offers an invited person their default persona, or asks for a name. The persona is not applied unasked, because
   // the others at the table see it.
-  let { talk }: { talk: Table } = $props();
+  let { talk }: { talk: RoomTalk } = $props();
 
   let isDeclined = $state(false);
   const usual = $derived(personas().in(null));
@@ -25,7 +25,7 @@
   }
 </script>
 
-{#if personas().all && talk.room && !talk.room.persona}
+{#if personas().all && talk.details && !talk.details.persona}
   {#if usual && !isDeclined}
     <p>
       <button type="button" class="button small" onclick={() => choose(usual.id)}>Take part as {usual.name}</button>

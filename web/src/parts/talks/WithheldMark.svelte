@@ -4,6 +4,7 @@
   import Users from '@lucide/svelte/icons/users';
   import { describeError } from '../../lib/api/plain';
   import type { TalkLine, Withheld } from '../../lib/talks/lines';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
   import Confirm from '../Confirm.svelte';
   import LineTool from './LineTool.svelte';
@@ -73,7 +74,7 @@
   {#if talk.mayShare(line)}<LineTool Icon={Users} label="Share" onclick={() => (isSharing = true)} />{/if}
 </div>
 
-{#if isSharing}
+{#if isSharing && talk instanceof RoomTalk}
   <Confirm
     title="Share this line?"
     text="Characters may then tell everybody here what it says, also if it repeats a whisper. The other lines stay as they are."

@@ -122,7 +122,7 @@ async fn ties_of(
     }
 
     for_each_talk(&*app.store, owner, &TalkSelection::Chats, |chat| {
-        if let Some((partner, details)) = chat.partner().zip(chat.chat.as_ref()) {
+        if let Some((partner, details)) = chat.partner().zip(chat.chat_details.as_ref()) {
             let address = details.address.clone();
             let in_world = ties.entry(chat.world.clone()).or_default();
             in_world.insert(partner.clone(), ClosedTie::ChatsWith { address });

@@ -248,6 +248,7 @@ pub(crate) async fn correct_summary_in_session() {}
         (status = 200, body = RoomShape, description = "The room, with `invite` and `link`."),
         (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_session`, `unknown_character`, `no_rooms_here`"),
+        (status = 409, description = "`too_many_rooms`"),
         (status = 429, description = "`too_fast`"),
         IdErrors,
     ))]
@@ -263,7 +264,7 @@ pub(crate) async fn invite_to_session() {}
         (status = 200, body = RoomShape),
         (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_session`, `unknown_character`, `unknown_world`, `no_rooms_here`"),
-        (status = 409, description = "`room_full`"),
+        (status = 409, description = "`room_full`, `too_many_rooms`"),
         (status = 429, description = "`too_fast`"),
         IdErrors,
     ))]

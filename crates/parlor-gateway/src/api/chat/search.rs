@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 const QUERY_CHARS_MAX: usize = 200;
-/// Maximum number of talks that one search scans.
+/// Maximum number of chats, and of rooms, that one search scans.
 const TALKS_MAX: u32 = 1_000;
 /// Maximum number of lines, and of bytes of their text, that one search reads; and the batch size.
 const LINES_MAX: u32 = 100_000;
@@ -108,7 +108,7 @@ pub(crate) async fn search_own_talks(
     }
 
     let complete =
-        search.found.len() <= search.limit && !search.is_budget_spent() && latest.is_complete;
+        search.found.len() <= search.limit && !search.is_budget_spent() && latest.has_all_chats;
     search.found.truncate(search.limit);
     Ok(Json(TalkSearchResult {
         lines: search.found,

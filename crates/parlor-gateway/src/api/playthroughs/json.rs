@@ -100,7 +100,7 @@ impl PlaythroughShape {
                 .filter_map(|member| Some(&member.character.as_ref()?.slug));
             PlaythroughTalk {
                 id: talk.id.0,
-                kind: talk.kind().name(),
+                kind: talk.kind.name(),
                 characters: public_slugs(world, characters),
                 saved_as: None,
             }

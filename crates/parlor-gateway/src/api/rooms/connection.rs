@@ -97,16 +97,11 @@ async fn join(
     let after = query.after.as_deref().map(last_line);
     let wants_pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
     let requested = TalkRef::new(room, TalkKind::Room);
-    // A chat is served here too, and its connection outlasts an invitation.
+    let talk_ref = endpoint.talks.locate(visitor.account, requested).await?;
     let (talk, subscription) = endpoint
         .talks
-        .subscribe(visitor, requested, after, wants_pieces)
+        .subscribe(visitor, talk_ref, after, wants_pieces)
         .await?;
-
-    if !subscription.seat.may_meet() {
-        subscription.seat.leave().await;
-        return Err(TalkError::UnknownRoom);
-    }
 
     let connection_frame = RoomFrame::Connection {
         message: "Connected to room",
@@ -129,9 +124,10 @@ async fn join(
 
 fn close_reason_for(error: TalkError) -> CloseReason {
     match error {
-        TalkError::RoomFull(_) | TalkError::Full(_) | TalkError::TooFast(_) => {
-            CloseReason::TOO_MANY_CONNECTIONS
-        }
+        TalkError::RoomFull(_)
+        | TalkError::TooManyRooms { .. }
+        | TalkError::Full(_)
+        | TalkError::TooFast(_) => CloseReason::TOO_MANY_CONNECTIONS,
         TalkError::NoAccount | TalkError::AccountRequired => CloseReason::NOT_SIGNED_IN,
         TalkError::Port(error) => CloseReason::of(&error),
         _ => CloseReason::NOT_IN_ROOM,

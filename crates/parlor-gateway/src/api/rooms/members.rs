@@ -67,7 +67,7 @@ pub(crate) async fn preview_room_invitation(
         (status = 200, body = RoomShape),
         (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_invitation`, `no_rooms_here`"),
-        (status = 409, description = "`room_full`"),
+        (status = 409, description = "`room_full`, `too_many_rooms`"),
         (status = 429, description = "`too_fast`"),
     ))]
 pub(crate) async fn accept_room_invitation(

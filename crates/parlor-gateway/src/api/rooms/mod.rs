@@ -27,7 +27,6 @@ use parlor_model::{ConversationId, EventId};
 use parlor_ports::talks::TalkSelection;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
 use parlor_services::talk::error::TalkError;
-use parlor_services::worlds::Worlds;
 use parlor_talks::RoomCast;
 use serde::Deserialize;
 
@@ -42,7 +41,7 @@ use serde::Deserialize;
         (status = 403, description = "`account_required`, `not_admin`"),
         (status = 404,
             description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`, `unknown_persona`"),
-        (status = 409, description = "`room_full`, `nobody_there`"),
+        (status = 409, description = "`room_full`, `too_many_rooms`, `nobody_there`"),
         (status = 422, description = "`invalid_room`, `invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date`"),
         (status = 429, description = "`too_fast`"),
     ))]
@@ -79,47 +78,13 @@ pub(crate) async fn make_room(
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct RoomListQuery {
-    /// True: list your chats too.
+    /// True: list your chats too, after the rooms.
     chats: Option<bool>,
-    /// Only the talks in which this character has a seat: an id, or a slug together with `world`.
-    character: Option<String>,
-    /// The world of `character`.
-    world: Option<String>,
-    /// Maximum number of items. Without any parameter, a page has up to 10,000 rooms.
+    /// Maximum number of items. Without any of these parameters, all rooms are on one page.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-    /// The `nextCursor` of the previous page, asked for with the same other parameters.
+    /// The `nextCursor` of the previous page, asked for with the same `chats`.
     cursor: Option<String>,
-}
-
-impl RoomListQuery {
-    /// `None` if no character here is the one that is asked for.
-    fn selection(&self, worlds: &Worlds) -> Option<TalkSelection> {
-        let includes_chats = self.chats == Some(true);
-        let Some(named) = &self.character else {
-            return Some(if includes_chats {
-                TalkSelection::All
-            } else {
-                TalkSelection::Rooms
-            });
-        };
-
-        worlds.with_placeholders().iter().find_map(|world| {
-            let character = match named.parse() {
-                Ok(id) => world.character_of_id(id)?,
-                Err(_) if self.world.as_deref() == Some(world.name.as_str()) => {
-                    world.character(&named.parse().ok()?)?
-                }
-                Err(_) => return None,
-            };
-
-            Some(TalkSelection::Seating {
-                world: world.name.clone(),
-                character: character.slug.clone(),
-                includes_chats,
-            })
-        })
-    }
 }
 
 /// Your rooms, or all your talks
@@ -137,21 +102,18 @@ pub(crate) async fn list_rooms(
     let account = person.account.0;
     let includes_chats = query.chats == Some(true);
     let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
-    let is_paged =
-        includes_chats || after.is_some() || query.limit.is_some() || query.character.is_some();
+    // A request without `chats`, `cursor` or `limit` gets all rooms at once.
+    let is_paged = includes_chats || after.is_some() || query.limit.is_some();
     let limit = if is_paged {
         page_limit(query.limit)?
     } else {
         ROOMS_LISTED_MAX
     };
-    let Some(selection) = query.selection(&app.worlds) else {
-        return Ok(Json(RoomList::default()));
-    };
     // A chat may lack its owner's name, which is then taken from the account.
-    let account_name = if includes_chats {
-        app.talks.visitor(account).await?.name
+    let (selection, account_name) = if includes_chats {
+        (TalkSelection::All, app.talks.visitor(account).await?.name)
     } else {
-        None
+        (TalkSelection::Rooms, None)
     };
 
     let page = app

@@ -169,6 +169,7 @@ pub(crate) async fn continue_room_line() {}
         (status = 201, body = RoomShape, description = "The new room."),
         (status = 403, description = "`guest_lines_spent`"),
         (status = 404, description = "`unknown_line`"),
+        (status = 409, description = "`too_many_rooms`"),
         (status = 422, description = "`impossible` (more than 4 MB to copy)"),
         IdErrors, RoomErrors,
     ))]

@@ -82,7 +82,7 @@ impl SessionShape {
         let partner = world.and_then(|world| world.chat_partner(slug, talk.owner));
 
         let is_connected = talk.is_attended_by(PERSON_SEAT);
-        let (address, ended_at, options) = match &talk.chat {
+        let (address, ended_at, options) = match &talk.chat_details {
             Some(chat) => (&chat.address, chat.ended_at, options_of_chat(talk, world)),
             // The chat has become a room.
             None => (
@@ -134,7 +134,7 @@ impl SessionShape {
 }
 
 /// Whether its owner has chosen anything for it.
-pub(super) fn has_choices(talk: &Talk) -> bool {
+fn has_choices(talk: &Talk) -> bool {
     let options = &talk.state.options;
     let untouched = TalkOptions {
         kept_greeting: options.kept_greeting.clone(),
@@ -229,7 +229,7 @@ pub(crate) struct ExportedSession {
 impl ExportedSession {
     /// A chat without its lines, which are written afterwards. `None` for a room.
     pub(crate) fn without_lines(talk: &Talk) -> Option<Self> {
-        let chat = talk.chat.as_ref()?;
+        let chat = talk.chat_details.as_ref()?;
         let options = &talk.state.options;
         Some(Self {
             id: talk.id.0,

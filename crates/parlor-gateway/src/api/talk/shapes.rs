@@ -1,8 +1,6 @@
 //! Talks as JSON, as their members see them.
 
 use super::options::TalkOptionsShape;
-use super::session_shapes::has_choices;
-use crate::api::pictures::thumbnail_url;
 use crate::described::ToSchema;
 use crate::ws::line::RoomLineShape;
 use chrono::{DateTime, Utc};
@@ -28,18 +26,6 @@ pub(crate) struct RoomShape {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     chat: bool,
-    /// In a chat: its character's name, told apart from your others of that name. Omitted if the character is gone.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    partner_label: Option<String>,
-    /// In a chat: the URL of a small picture of its character, if there is one.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    partner_thumbnail: Option<String>,
-    /// True for a chat in which nothing has been said or chosen; omitted otherwise.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
-    untouched: bool,
     /// True for a story in which no other person has ever had a part; omitted otherwise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
@@ -73,7 +59,7 @@ pub(crate) struct RoomShape {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     link: Option<String>,
-    /// What you heard last; only in the list.
+    /// What you heard last; only for the first 50 rooms of the list.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub(crate) last: Option<LastWords>,
@@ -84,18 +70,10 @@ impl RoomShape {
     /// them.
     pub(crate) fn of(talk: &Talk, account: Uuid, worlds: &Worlds) -> Self {
         let world = worlds.hosting(talk);
-        let partner = world
-            .as_deref()
-            .and_then(|world| Some((world, world.chat_partner(talk.partner()?, talk.owner)?)));
-
         Self {
             id: talk.id.0,
             world: talk.world.to_string(),
             chat: talk.is_chat(),
-            partner_label: partner
-                .map(|(world, partner)| world.label_of(partner, Some(talk.owner))),
-            partner_thumbnail: partner.and_then(|(world, partner)| thumbnail_url(world, partner)),
-            untouched: talk.is_chat() && talk.state.lines == 0 && !has_choices(talk),
             solo_story: world
                 .as_ref()
                 .is_some_and(|world| world.is_solo_story(talk)),
@@ -184,10 +162,10 @@ impl RoomMemberShape {
 }
 
 /// Somebody's rooms.
-#[derive(Debug, Default, Serialize, ToSchema)]
+#[derive(Debug, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct RoomList {
-    /// Most recently active first.
+    /// The rooms, most recently active first, and then any chats, newest first.
     pub(crate) items: Vec<RoomShape>,
     /// Pass it as `cursor` to get the next page; null on the last page.
     #[schema(required = true)]

@@ -120,8 +120,8 @@ async fn admit_person(
     account: Uuid,
     request: &mut TalkRequest,
 ) -> Result<(), Problem> {
-    if state.app.has_chat_in_use(world) {
-        state.app.talks.count_as_line(account).await?;
+    if let Some(chat) = state.app.chat_in_use(world) {
+        chat.count_line(account).await?;
     }
     if request.person.is_none() {
         let stored = state.app.options.store.account(AccountId(account)).await?;

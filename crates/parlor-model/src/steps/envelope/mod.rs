@@ -9,7 +9,7 @@ use crate::conversations::conversation::{Conversation, Message};
 use crate::conversations::travel::Move;
 use crate::id::{ConversationId, EventId};
 use crate::steps::trace::SpanContext;
-use crate::talks::session::{SessionEvent, TableEvent};
+use crate::talks::session::SessionEvent;
 use crate::text::name::Slug;
 use chrono::{DateTime, SecondsFormat, Utc};
 use memchr::memmem::Finder;
@@ -33,8 +33,6 @@ pub const TYPE_ARRIVAL: &str = "parlor.characters.arrival";
 
 pub const TYPE_WROTE: &str = "parlor.session.wrote";
 pub const TYPE_ANSWERED: &str = "parlor.session.answered";
-pub const TYPE_TURN_DUE: &str = "parlor.turn.due";
-pub const TYPE_TURN_WRITTEN: &str = "parlor.turn.written";
 
 /// What an envelope tells its recipient. It serialises as the data alone, without the type.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -50,10 +48,6 @@ pub enum EventBody {
     Wrote(Box<SessionEvent>),
     /// The recipient answered this, in a session.
     Answered(Box<SessionEvent>),
-    /// It is your turn at a table.
-    TurnDue(TableEvent),
-    /// The recipient has written the words of its turn at a table.
-    TurnWritten(TableEvent),
     /// These characters arrive at your place; `recipient` is the slug of the place.
     Arrival(Box<Move>),
     /// One of the other events, requeued earlier and now redelivered ([`Envelope::original_event`] unwraps it).
@@ -69,8 +63,6 @@ impl EventBody {
             Self::Overheard(_) => TYPE_OVERHEARD,
             Self::Wrote(_) => TYPE_WROTE,
             Self::Answered(_) => TYPE_ANSWERED,
-            Self::TurnDue(_) => TYPE_TURN_DUE,
-            Self::TurnWritten(_) => TYPE_TURN_WRITTEN,
             Self::Arrival(_) => TYPE_ARRIVAL,
             Self::Again(_) => TYPE_AGAIN,
         }
@@ -81,6 +73,13 @@ impl EventBody {
         match self {
             Self::Again(redelivery) => &redelivery.body,
             _ => self,
+        }
+    }
+
+    pub fn session_event(&self) -> Option<&SessionEvent> {
+        match self.original() {
+            Self::Wrote(event) | Self::Answered(event) => Some(event),
+            _ => None,
         }
     }
 
@@ -106,8 +105,6 @@ impl EventBody {
             TYPE_OVERHEARD => serde_json::from_slice(data).map(Self::Overheard),
             TYPE_WROTE => serde_json::from_slice(data).map(Self::Wrote),
             TYPE_ANSWERED => serde_json::from_slice(data).map(Self::Answered),
-            TYPE_TURN_DUE => serde_json::from_slice(data).map(Self::TurnDue),
-            TYPE_TURN_WRITTEN => serde_json::from_slice(data).map(Self::TurnWritten),
             TYPE_ARRIVAL => serde_json::from_slice(data).map(Self::Arrival),
             TYPE_AGAIN => {
                 Redelivery::from_json(data).map(|redelivery| Self::Again(Box::new(redelivery)))
@@ -259,11 +256,6 @@ impl Envelope {
         ];
         if let EventBody::Wrote(event) | EventBody::Answered(event) = &self.body {
             attributes.push(("order", event.order.to_string()));
-            if let Some(turn) = &event.turn {
-                let turn =
-                    serde_json::to_string(turn).expect("strings and numbers always serialise");
-                attributes.push(("turn", turn));
-            }
         }
         attributes
     }
@@ -272,11 +264,10 @@ impl Envelope {
     pub fn data(&self) -> Vec<u8> {
         match &self.body {
             EventBody::Wrote(event) | EventBody::Answered(event) => {
-                // The bus carries these as attributes instead.
-                let mut data = event.clone();
-                data.order = 0;
-                data.turn = None;
-                serde_json::to_vec(&data).expect("strings and numbers always serialise")
+                // The bus carries the order as an attribute instead.
+                let mut without_order = event.clone();
+                without_order.order = 0;
+                serde_json::to_vec(&without_order).expect("strings and numbers always serialise")
             }
             _ => self.full_data(),
         }
@@ -322,16 +313,13 @@ impl Envelope {
             .with_timezone(&Utc);
 
         let mut body = decode_body(kind, data)?;
-        if let EventBody::Wrote(event) | EventBody::Answered(event) = &mut body {
-            if let Some(order) = attribute("order") {
-                event.order = order
-                    .parse()
-                    .map_err(|_| invalid_attribute("order", order, "a number"))?;
-            }
-            if let Some(turn) = attribute("turn") {
-                event.turn = serde_json::from_str(turn)
-                    .map_err(|_| invalid_attribute("turn", turn, "a turn as JSON"))?;
-            }
+        // The order of a line in a chat travels as an attribute.
+        if let EventBody::Wrote(event) | EventBody::Answered(event) = &mut body
+            && let Some(order) = attribute("order")
+        {
+            event.order = order
+                .parse()
+                .map_err(|_| invalid_attribute("order", order, "a number"))?;
         }
 
         let traceparent = attribute("traceparent")
@@ -449,7 +437,7 @@ mod tests {
     }
 
     #[test]
-    fn the_order_and_the_turn_of_a_line_are_sent_as_attributes() {
+    fn the_order_of_a_line_is_sent_as_an_attribute() {
         let event = SessionEvent {
             username: "ann".into(),
             character_id: Uuid::from_u128(3),
@@ -458,9 +446,6 @@ mod tests {
             message_id: crate::id::MessageId(Uuid::from_u128(4)),
             order: 7,
             task: None,
-            turn: Some(crate::TurnStamp::of(crate::id::MessageId(Uuid::from_u128(
-                5,
-            )))),
             marks: crate::LineMarks::default(),
         };
         let envelope = Envelope {

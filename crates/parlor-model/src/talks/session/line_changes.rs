@@ -1,5 +1,6 @@
 //! Changes that a person makes to a line of their session afterwards. The line keeps its id and order.
 
+use super::SessionLine;
 use super::continuation::join_continuation;
 use crate::talks::care::LineCare;
 use crate::talks::session::line_plot::{LinePlot, PlotMark};
@@ -446,23 +447,40 @@ impl LineEdit {
     }
 }
 
+impl SessionLine {
+    /// The line after `edit`; `None` if it is already deleted or has no such version.
+    #[must_use]
+    pub fn edited(&self, edit: &LineEdit) -> Option<Self> {
+        let mut line = self.clone();
+        line.changes
+            .apply(edit, &mut line.text, &mut line.fallback)?;
+        if *edit == LineEdit::FalseAlarm {
+            line.changes.end_alarm(line.care.take());
+        }
+        Some(line)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::talks::talk::TalkLine;
     use crate::{MessageId, SpeakerRole};
     use chrono::DateTime;
 
-    fn line(text: &str, is_fallback: bool) -> TalkLine {
-        let (id, at) = (MessageId(Uuid::nil()), DateTime::UNIX_EPOCH);
-
-        TalkLine {
+    fn line(text: &str, is_fallback: bool) -> SessionLine {
+        SessionLine {
+            id: MessageId(Uuid::nil()),
+            order: 2,
+            role: SpeakerRole::Ai,
+            text: text.to_owned(),
             fallback: is_fallback,
-            ..TalkLine::in_chat(id, 2, SpeakerRole::Ai, text, at, Uuid::nil())
+            at: DateTime::UNIX_EPOCH,
+            changes: LineChanges::default(),
+            care: None,
         }
     }
 
-    fn after(line: TalkLine, edits: &[LineEdit]) -> Option<TalkLine> {
+    fn after(line: SessionLine, edits: &[LineEdit]) -> Option<SessionLine> {
         edits.iter().try_fold(line, |line, edit| line.edited(edit))
     }
 

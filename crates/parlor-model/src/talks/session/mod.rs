@@ -1,4 +1,4 @@
-//! The changes and marks of a talk's lines, and the events in which they travel on the bus.
+//! A person's conversation with a character: the session, and the lines said in it.
 
 mod continuation;
 mod line_changes;
@@ -8,13 +8,83 @@ pub(crate) mod line_plot;
 pub use line_changes::{HistoryMark, LineChanges, LineEdit, VERSIONS_MAX};
 pub use line_marks::LineMarks;
 
+use crate::conversations::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
-use crate::talks::care::CareVerdict;
+use crate::talks::branch::TalkLineage;
+use crate::talks::care::LineCare;
 pub use crate::talks::talk_options::TITLE_CHARS_MAX;
+use crate::talks::talk_options::TalkOptions;
 use crate::text::name::Slug;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
+
+/// A person's chat with a character: a conversation of kind [`Session`](crate::ConversationKind::Session), which
+/// only that person sees.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Session {
+    pub id: ConversationId,
+    pub world: Slug,
+    pub character: Slug,
+    /// The slug by which people found the character when the session began.
+    pub address: Slug,
+    /// The id of the account that owns it.
+    pub owner: Uuid,
+    /// The name that the person signs in with.
+    pub username: String,
+    /// The title shown in lists: the start of its first line, or one that the person chose.
+    pub title: Option<String>,
+    /// Active while somebody is connected; a closed session can be resumed.
+    pub status: ConversationStatus,
+    /// Lines said so far: the order of the latest one.
+    pub line_count: u32,
+    pub created_at: DateTime<Utc>,
+    /// When something was last said, or it was opened or closed.
+    pub updated_at: DateTime<Utc>,
+    /// When it was closed; `None` while it is active.
+    pub ended_at: Option<DateTime<Utc>>,
+    /// See [`TalkLineage::branched_from`].
+    pub branched_from: Vec<ConversationId>,
+    pub options: TalkOptions,
+}
+
+impl Session {
+    /// What the owner is called in it: by their persona's name, or else by `account_name`.
+    pub fn person_name<'a>(&'a self, account_name: Option<&'a str>) -> Option<&'a str> {
+        self.options
+            .persona
+            .as_ref()
+            .map(|persona| persona.name.as_str())
+            .or(account_name)
+    }
+
+    pub fn lineage(&self) -> TalkLineage {
+        TalkLineage {
+            id: self.id,
+            created_at: self.created_at,
+            branched_from: self.branched_from.clone(),
+        }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionLine {
+    /// A person's line has an id of its own. The id of a character's line is derived from the line that it answers.
+    pub id: MessageId,
+    /// 1..n over the lines of the session, without gaps.
+    pub order: u32,
+    pub role: SpeakerRole,
+    pub text: String,
+    /// True if a dialect other than the character's own spoke the line.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub fallback: bool,
+    pub at: DateTime<Utc>,
+    #[serde(default, skip_serializing_if = "LineChanges::is_empty")]
+    pub changes: LineChanges,
+    /// Set on the lines of a painful stretch. It is removed only if the person says that it was a false alarm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub care: Option<LineCare>,
+}
 
 /// The id of a character, for programs that identify characters by UUID. A character added to a chat world gets a
 /// fresh UUID as its slug. For all others the id is derived from the world's name and the slug, so it is stable
@@ -29,7 +99,7 @@ pub fn character_id(world: &Slug, character: &Slug) -> Uuid {
     Uuid::new_v5(&Uuid::NAMESPACE_URL, name.as_bytes())
 }
 
-/// The bus event for one line of a chat: a person wrote it, or a character answered.
+/// The bus event for one line of a session: a person wrote it, or a character answered.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionEvent {
     /// What the character may call the person; empty if they chose no name. Never their sign-in name.
@@ -46,56 +116,78 @@ pub struct SessionEvent {
     /// The task, if it is something other than answering a line that was just said.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub task: Option<AnswerTask>,
-    /// The turn that is requested or answered. `None` for the plain answer to a line, whose id follows from the line's.
-    /// On the bus it is an attribute too.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub turn: Option<TurnStamp>,
     #[serde(flatten)]
     pub marks: LineMarks,
 }
 
-/// What a character is asked to do about the line of a [`SessionEvent`]. It informs those who listen on the broker,
-/// while Parlor itself reads the task from the stored turn.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+/// A task for a character concerning the line of a [`SessionEvent`]. `stops` is how many times the session had been
+/// stopped when the task was requested; a further stop cancels this task too.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum AnswerTask {
-    Regenerate,
-    Continue,
+    /// Answer a line of the person's that is still unanswered.
+    Retry { stops: u32 },
+    /// Write another version of the character's line, unless the line has changed.
+    Regenerate {
+        /// The revision that the request refers to.
+        revision: u32,
+        stops: u32,
+        /// What the person wants of this version.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        instruction: Option<String>,
+    },
+    /// Continue the character's line, unless the line has changed.
+    Continue {
+        /// The revision that the request refers to.
+        revision: u32,
+        stops: u32,
+    },
+    /// Say a further line, unless the person has written again. The event's line is an empty one that is not stored.
+    GoOn {
+        /// The order of the latest line when it was requested.
+        after: u32,
+        stops: u32,
+    },
     /// An unprompted line: the person allows the character to write first.
-    CheckIn,
-    /// Say the next line, after one that was said earlier.
-    #[serde(other)]
-    Answer,
+    CheckIn {
+        /// Why, in the person's words.
+        reason: String,
+    },
+    /// The event carries an answer that changes values. If those no longer allow it, this request is sent again.
+    Conditional {
+        /// The line and the task of the event that asked for the answer.
+        line: MessageId,
+        task: Option<Box<Self>>,
+    },
+    /// Write a turn in a room. The event's session is the room, and its line is the one that the turn will become.
+    RoomTurn,
+    /// The event carries the words of such a turn.
+    RoomWords {
+        /// Where the room's process waits for them.
+        address: ConversationId,
+        /// True if no model was asked.
+        is_scripted: bool,
+        /// What went wrong with the model, if anything.
+        trouble: Option<AnswerState>,
+        /// The model's verdict on a possible danger in the line that is being answered.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        verdict: Option<crate::talks::care::CareVerdict>,
+    },
 }
 
-/// Names the turn of a [`SessionEvent`]. An answer also says here how its words came about.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TurnStamp {
-    pub id: MessageId,
-    /// See [`crate::talks::talk::RoomTurn::restarts`].
-    #[serde(default, skip_serializing_if = "is_zero")]
-    pub restarts: u32,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_by_model: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub verdict: Option<CareVerdict>,
-}
-
-impl TurnStamp {
-    pub fn of(id: MessageId) -> Self {
-        Self {
-            id,
-            restarts: 0,
-            is_by_model: false,
-            verdict: None,
+impl AnswerTask {
+    /// The revision of the character's line that is regenerated or continued; `None` if a line is added.
+    pub fn rewritten_revision(&self) -> Option<u32> {
+        match self {
+            Self::Regenerate { revision, .. } | Self::Continue { revision, .. } => Some(*revision),
+            Self::Retry { .. }
+            | Self::GoOn { .. }
+            | Self::CheckIn { .. }
+            | Self::Conditional { .. }
+            | Self::RoomTurn
+            | Self::RoomWords { .. } => None,
         }
     }
-}
-
-/// The bus event for a turn at a table. The turn and its words stay in the store.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TableEvent {
-    pub turn_id: MessageId,
 }
 
 /// The status of an answer that somebody is waiting for.

@@ -4,6 +4,7 @@
 use super::parrot::{AnswerStage, markers};
 use super::{Seat, TalkHouse, character, dice, fresh};
 use crate::chat::{PATIENCE, Place, ann, bob};
+use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::plot::CastCircle;
 use parlor_model::talks::talk::{Talk, TalkChange, TalkLine};
 use parlor_model::{ConversationId, LineEdit, MessageId, Roll, SpeakerRole, TalkKind};
@@ -128,7 +129,7 @@ impl<'a> Table<'a> {
         own.retain(|line| {
             line.account == Some(seat.who.account)
                 && !line.changes.deleted
-                && line.audience.contains(&seat.number())
+                && line.audience.contains(&seat.connection.slot.seat)
         });
         let deed = roll.below(21);
         let line = roll.pick(&own);
@@ -293,7 +294,7 @@ impl<'a> Table<'a> {
 
             // Nothing that they have heard is missing, neither narration nor the arguments of actions.
             let mut heard = self.house.lines(self.id).await;
-            heard.retain(|line| line.audience.contains(&seat.number()));
+            heard.retain(|line| line.audience.contains(&seat.connection.slot.seat));
             let heard: BTreeSet<_> = heard.iter().flat_map(markers_of).collect();
             assert!(markers(&exported).is_superset(&heard));
             all += &exported;
@@ -305,8 +306,7 @@ impl<'a> Table<'a> {
         self.house.let_answers_get(AnswerStage::End);
         let is_busy = async || {
             let room = self.room().await;
-            room.next_turn()
-                .is_some_and(|turn| turn.due_at <= room.updated_at)
+            RoomRules::next_turn(&room).is_some_and(|turn| turn.due_at <= room.updated_at)
         };
         let quiet = async {
             while is_busy().await {
@@ -319,7 +319,7 @@ impl<'a> Table<'a> {
 
     async fn check(&mut self) {
         for seat in &mut self.seats {
-            while let Some(update) = seat.subscription.waiting() {
+            while let Ok(update) = seat.connection.updates.try_recv() {
                 let mut shown = format!("{update:?}");
                 if let TalkUpdate::Presence(room) = &update {
                     // The gateway sends only the members of this room, and not its note.
@@ -338,7 +338,7 @@ impl<'a> Table<'a> {
                     "{gone:?} in {line:?}"
                 );
                 for seat in &self.seats {
-                    if line.audience.contains(&seat.number()) {
+                    if line.audience.contains(&seat.connection.slot.seat) {
                         assert_may_hear(&seat.who.username, self.is_shared, &format!("{line:?}"));
                     }
                 }

@@ -7,22 +7,34 @@ mod parrot;
 mod taking_back;
 mod turns;
 
-use crate::chat::{Place, Server, ann, fresh, next_update};
+use crate::chat::{PATIENCE, Place, Server, ann, join};
 use parlor_cache::MemoryCache;
-use parlor_model::talks::talk::{RoomCharacter, SeatNumber, TalkLine, TalkSetup};
+use parlor_model::talks::talk::{RoomCharacter, TalkLine, TalkSetup};
 use parlor_model::{ConversationId, Dice, MessageId, Name, Roll, Slug, SpeakerRole};
-use parlor_services::chat::SessionChoice;
+use parlor_ports::room_store::TalkLineFilter;
+use parlor_services::chat::{Chat, JoinRequest, SessionChoice};
 use parlor_services::rooms::NewRoom;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
-use parlor_services::talk::connection::TalkUpdate;
+use parlor_services::talk::connection::{TalkConnection, TalkUpdate};
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::line::SentRoomLine;
+use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
-use parlor_talks::rooms::{ChatOptions, RoomService};
-use parlor_talks::{TalkRef, TalkSubscription, Talks};
+use parlor_talks::Talks;
+use parlor_talks::chat::ChatOptions;
+use parlor_talks::rooms::RoomService;
+use parlor_talks::talk::hub::ConnectionCounter;
 use parrot::{AnswerStage, MarkerParrot};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
+
+fn fresh() -> Uuid {
+    static NEXT: AtomicU64 = AtomicU64::new(1);
+    Uuid::from_u64_pair(1, NEXT.fetch_add(1, Ordering::Relaxed))
+}
 
 fn dice(round: u64) -> Roll {
     let seed = std::env::var("PARLOR_TEST_SEED").map_or(7, |seed| seed.parse().unwrap());
@@ -52,8 +64,7 @@ struct TalkHouse {
 struct Seat<'a> {
     house: &'a TalkHouse,
     who: Visitor,
-    named: TalkRef,
-    subscription: TalkSubscription,
+    connection: TalkConnection,
 }
 
 impl TalkHouse {
@@ -71,17 +82,33 @@ impl TalkHouse {
             ..ChatOptions::default()
         };
         let cache = Arc::new(MemoryCache::default());
-        let server = place.start(cache, options).await;
+        let server = place.start(cache.clone(), options).await;
+        let rooms = RoomService::new(
+            server.parts.talks.clone(),
+            cache,
+            None,
+            options,
+            ConnectionCounter::default(),
+            fresh,
+            CancellationToken::new(),
+        );
         Self {
-            rooms: server.rooms.clone(),
             server,
+            rooms,
             parrot,
             _place: place,
         }
     }
 
     fn talks(&self) -> Talks {
-        self.server.talks.clone()
+        let parts = &self.server.parts;
+        Talks::new(
+            self.server.store.clone(),
+            parts.runner.worlds().clone(),
+            parts.talks.clone(),
+            Arc::new(fresh),
+        )
+        .serving(Some(self.server.room.clone()), Some(self.rooms.clone()))
     }
 
     fn let_answers_get(&self, reach: AnswerStage) {
@@ -92,13 +119,16 @@ impl TalkHouse {
     async fn begin(&self, is_chat: bool) -> Seat<'_> {
         let setup = TalkSetup::default();
         if is_chat {
-            let id = ConversationId(fresh());
-            let choice = SessionChoice::New(id, Box::new(setup));
+            let choice = SessionChoice::New(ConversationId(fresh()), Box::new(setup));
+            let request = JoinRequest {
+                wants_pieces: true,
+                ..join(ann(), choice)
+            };
+            let connection = self.server.room.join(request).await.unwrap().connection;
             return Seat {
                 house: self,
                 who: ann(),
-                named: TalkRef::chat(id),
-                subscription: self.server.join(ann(), choice, true).await.unwrap(),
+                connection,
             };
         }
         let new = NewRoom {
@@ -112,32 +142,41 @@ impl TalkHouse {
     }
 
     async fn sit(&self, who: Visitor, room: ConversationId) -> Seat<'_> {
-        let talks = &self.server.talks;
-        let (room, subscription) = talks
-            .subscribe(who.clone(), room.into(), None, true)
-            .await
-            .unwrap();
+        let connection = self.rooms.connect(&who, room, None, true).await.unwrap();
         Seat {
             house: self,
             who,
-            named: TalkRef::from(&*room),
-            subscription,
+            connection,
         }
     }
 
     /// All of them, whoever heard them.
     async fn lines(&self, talk: ConversationId) -> Vec<TalkLine> {
-        self.server.lines(talk).await
+        let store = &self.server.store;
+        let mut lines = store
+            .room_lines(TalkLineFilter::first(talk, 1_000))
+            .await
+            .unwrap();
+        let of_chat = store.session_lines(talk, 0, 1_000).await.unwrap();
+        lines.extend(
+            of_chat
+                .into_iter()
+                .map(|line| TalkLine::of_chat(line, ann().account)),
+        );
+        lines
     }
 }
 
 impl Seat<'_> {
     fn talk(&self) -> ConversationId {
-        self.named.id
+        self.connection.slot.talk
     }
 
-    fn number(&self) -> SeatNumber {
-        self.subscription.seat.slot().seat
+    fn port(&self) -> &dyn TalkPort {
+        match self.connection.room.is_chat() {
+            true => &*self.house.server.room,
+            false => &self.house.rooms,
+        }
     }
 
     async fn send(&self, text: &str, whisper: bool) -> MessageId {
@@ -151,18 +190,23 @@ impl Seat<'_> {
             is_whisper: whisper,
             ..SentRoomLine::aloud(id, text)
         };
-        self.subscription.seat.say(line).await.unwrap();
+        self.port()
+            .say(self.connection.slot, &self.who, line)
+            .await
+            .unwrap();
         id
     }
 
     async fn command(&self, command: TalkCommand) -> Result<TalkOutcome, TalkError> {
-        let talks = &self.house.server.talks;
-        talks.command(&self.who, self.named, command).await
+        self.port()
+            .command(&self.who, self.talk(), fresh(), command)
+            .await
     }
 
     async fn until(&mut self, is_it: impl Fn(&TalkUpdate) -> bool) -> TalkUpdate {
         loop {
-            let update = next_update(&mut self.subscription).await;
+            let update = timeout(PATIENCE, self.connection.updates.recv()).await;
+            let update = update.expect("it should have come").unwrap();
             if is_it(&update) {
                 return update;
             }

@@ -2,7 +2,7 @@
 
 use super::TalkHouse;
 use super::parrot::markers;
-use parlor_model::{LineEdit, SystemClock};
+use parlor_model::LineEdit;
 use parlor_runtime::ProcessRuntime;
 use parlor_services::talk::command::TalkCommand;
 use parlor_services::talk::connection::TalkUpdate;
@@ -64,10 +64,13 @@ async fn deleting_a_talk_withholds_answers_even_if_its_world_is_closed() {
     assert!(second.ask("Where do I live?").await.text.contains("zqlyon"));
 
     let server = &house.server;
-    let without_worlds =
-        ProcessRuntime::new(Vec::new(), server.store.clone(), Arc::new(SystemClock));
+    let without_worlds = ProcessRuntime::new(
+        Vec::new(),
+        server.store.clone(),
+        server.parts.runner.clock().clone(),
+    );
     Talks::of_process(TalkParts::new(Arc::new(without_worlds)))
-        .serving(server.rooms.clone())
+        .serving(Some(server.room.clone()), None)
         .delete(first.who.account, first.talk().into())
         .await
         .unwrap();

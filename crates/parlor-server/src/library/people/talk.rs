@@ -6,7 +6,7 @@ use crate::library::lines::SeatView;
 use crate::library::{ParlorError, ParlorLine, TalkEvents};
 use parlor_model::talks::talk::{Talk, TalkChange, TalkLine};
 use parlor_model::talks::talk_options::ReplyLength;
-use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId};
+use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, TalkKind};
 use parlor_ports::retention::UsedThing;
 use parlor_services::rooms::{LastLine, RoomCommand};
 use parlor_services::talk::command::TalkCommand;
@@ -478,7 +478,7 @@ fn check_can_whisper(
     subscription: &TalkSubscription,
 ) -> Result<(), ParlorError> {
     let is_whisper = matches!(request, SeatRequest::Line(line) if line.is_whisper);
-    if is_whisper && subscription.seat.is_in_chat() {
+    if is_whisper && subscription.seat.kind() == TalkKind::Chat {
         return Err(ParlorError::Invalid(
             "a chat has no whispers: use `say`".to_owned(),
         ));

@@ -276,9 +276,11 @@ async fn a_slow_dialect_is_interrupted_by_an_edit_a_deletion_and_a_stop() {
 async fn a_dialect_that_panics_fails_only_its_own_line() {
     let directory = tempfile::tempdir().unwrap();
     let (parlor, _) = start_moody(&directory).await;
+    let [chat, room] = chat_and_room(&parlor).await;
 
-    for talk in chat_and_room(&parlor).await {
-        assert_eq!(talk.say("Panic!").await, Err(ParlorError::NoAnswer));
+    assert!(chat.say("Panic!").await.unwrap()[0].is_fallback);
+    assert_eq!(room.say("Panic!").await, Err(ParlorError::NoAnswer));
+    for talk in [chat, room] {
         assert_eq!(texts(&talk.say("Rex.").await.unwrap()), ["So: Rex."]);
     }
 }

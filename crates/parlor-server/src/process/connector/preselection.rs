@@ -4,7 +4,7 @@
 use super::recall::Chooser;
 use super::{DISCOVERY_TIME_MAX, LiveConnector};
 use parlor_llm::{ModelSpec, NamedModel};
-use parlor_model::ConversationId;
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_services::model_connector::{ConnectError, ModelConnector, ModelLimits};
 use uuid::Uuid;
@@ -123,13 +123,15 @@ impl LiveConnector {
         );
 
         for world in &worlds {
-            // This lists the lines that the named model hasn't embedded. No model has an empty name, so every line
-            // counts.
-            let talks = store
-                .talks_to_embed(world, "", ConversationId(Uuid::nil()), TALKS_READ)
-                .await?;
-            if talks.len() >= TALKS_READ as usize || talks.iter().any(|(_, lines)| *lines > 0) {
-                return Ok(true);
+            for kind in TalkKind::ALL {
+                // This lists the lines that the named model hasn't embedded. No model has an empty name, so every line
+                // counts.
+                let talks = store
+                    .talks_to_embed(kind, world, "", ConversationId(Uuid::nil()), TALKS_READ)
+                    .await?;
+                if talks.len() >= TALKS_READ as usize || talks.iter().any(|(_, lines)| *lines > 0) {
+                    return Ok(true);
+                }
             }
         }
         Ok(false)

@@ -4,19 +4,20 @@ use super::saving::MARKS;
 use super::{LockedTalks, read_content, write_state};
 use crate::chat::room_commit::{RoomRevision, write_lines};
 use crate::chat::rooms::MARK_USED;
-use crate::chat::{notebook, rooms};
+use crate::chat::{deliveries, notebook, rooms, session_deletion, whole_session};
 use crate::error::SqlResult;
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::AbandonedSpan;
-use parlor_model::talks::talk::{ChatMark, Talk, TalkLine};
-use parlor_model::{ConversationId, Slug, TalkKind};
+use parlor_model::talks::talk::{Talk, TalkLine};
+use parlor_model::{ConversationId, ConversationStatus, Session, Slug, TalkKind};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
 use parlor_ports::playthroughs::{
-    LoadedSave, PlaythroughRefusal, RestoredTalk, SaveChoice, SaveContent, SavedRoom, WorldPlayer,
+    LoadedSave, PlaythroughRefusal, RestoredTalk, SaveChoice, SaveContent, SavedChat, SavedRoom,
+    WorldPlayer,
 };
 use std::collections::HashSet;
 
@@ -56,22 +57,22 @@ pub(super) async fn load(
         keep_withholding_marks(tx, player, &mut content).await?;
     }
 
-    let deleted_talks: Vec<_> = current_talks.own_rooms.iter().map(|room| room.id).collect();
-    for talk in &deleted_talks {
-        rooms::delete(tx, *talk).await;
-    }
+    let deleted_chats = delete_talks(tx, &current_talks).await;
     let erases_old_state = true;
     write_state(tx, player, &content.playthrough, erases_old_state).await;
     restore_memories(tx, player, &content).await;
     restore_marks(tx, player, &mut content.marks).await;
+    for chat in content.chats {
+        restore_chat(tx, player, &current_talks.username, chat, choice.now).await;
+    }
     for room in content.rooms {
-        restore_room(tx, player, &current_talks.username, room, choice.now).await;
+        restore_room(tx, player, room, choice.now).await;
     }
 
     Ok(Ok(LoadedSave {
         data: content.data,
         talks,
-        deleted_talks,
+        deleted_chats,
     }))
 }
 
@@ -107,26 +108,45 @@ fn abandon_since_save(content: &mut SaveContent, changed_lines: &[TalkLine], now
     }
 }
 
-/// Pairs each talk of a save with the id under which it was saved.
+/// Pairs each talk of a save with the id under which it was saved. `old_ids` has those of the chats, then of the rooms.
 fn restored_talks(content: &SaveContent, old_ids: Vec<ConversationId>) -> Vec<RestoredTalk> {
-    let talks = content.rooms.iter().zip(old_ids);
+    let chats = content
+        .chats
+        .iter()
+        .map(|chat| (chat.id, TalkKind::Chat, vec![chat.character.clone()]));
+    let rooms = content.rooms.iter().map(|room| {
+        let characters = room
+            .members
+            .iter()
+            .filter(|member| member.has_seat())
+            .filter_map(|member| Some(member.character.as_ref()?.slug.clone()));
+        (room.id, TalkKind::Room, characters.collect())
+    });
 
-    talks
-        .map(|(room, saved_as)| RestoredTalk {
-            id: room.id,
+    chats
+        .chain(rooms)
+        .zip(old_ids)
+        .map(|((id, kind, characters), saved_as)| RestoredTalk {
+            id,
             saved_as,
-            kind: match room.chat_address {
-                Some(_) => TalkKind::Chat,
-                None => TalkKind::Room,
-            },
-            characters: room
-                .members
-                .iter()
-                .filter(|member| member.has_seat())
-                .filter_map(|member| Some(member.character.as_ref()?.slug.clone()))
-                .collect(),
+            kind,
+            characters,
         })
         .collect()
+}
+
+/// Deletes the player's chats, and the rooms that never had another person. Returns the ids of the chats.
+async fn delete_talks(tx: &SqlTransaction, talks: &LockedTalks) -> Vec<ConversationId> {
+    for room in &talks.own_rooms {
+        rooms::delete(tx, room.id).await;
+    }
+
+    let chats: Vec<_> = talks.chats.iter().map(|chat| chat.id).collect();
+    if !chats.is_empty() {
+        deliveries::announce_deletion(tx, &chats).await;
+        session_deletion::remove(tx, &chats).await;
+    }
+    chats
 }
 
 /// Replaces what the world's characters remember of the player with the save's memories.
@@ -178,22 +198,44 @@ async fn restore_marks(
     }
 }
 
-async fn restore_room(
+/// Stores a saved chat with its lines, as a session that was closed at `now`.
+async fn restore_chat(
     tx: &SqlTransaction,
     player: &WorldPlayer,
     username: &str,
+    chat: SavedChat,
+    now: DateTime<Utc>,
+) {
+    let lines = &chat.lines;
+    let session = Session {
+        id: chat.id,
+        world: player.world.clone(),
+        character: chat.character,
+        address: chat.address,
+        owner: player.owner,
+        username: username.to_owned(),
+        title: chat.title,
+        status: ConversationStatus::Closed,
+        line_count: lines.last().map_or(0, |line| line.order),
+        created_at: chat.created_at,
+        updated_at: chat.updated_at,
+        ended_at: Some(now),
+        branched_from: chat.branched_from,
+        options: chat.options,
+    };
+    whole_session::add(tx, &session, lines, now).await;
+}
+
+async fn restore_room(
+    tx: &SqlTransaction,
+    player: &WorldPlayer,
     saved: SavedRoom,
     now: DateTime<Utc>,
 ) {
     let room = Talk {
         id: saved.id,
-        chat: saved.chat_address.map(|address| {
-            Box::new(ChatMark {
-                address,
-                username: username.to_owned(),
-                ended_at: Some(now),
-            })
-        }),
+        kind: TalkKind::Room,
+        chat_details: None,
         world: player.world.clone(),
         owner: player.owner,
         revision: 1,

@@ -13,9 +13,9 @@ use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
-use parlor_model::Slug;
 use parlor_model::talks::plot::{Playthrough, PlaythroughChange};
 use parlor_model::talks::talk::{Talk, TalkLine};
+use parlor_model::{Session, Slug};
 use parlor_ports::playthroughs::{
     ListedSave, LoadedSave, NewSave, PlaythroughRefusal, Playthroughs, SaveChoice, SaveContent,
     WorldPlayer,
@@ -33,6 +33,9 @@ statements! {
     /// A unary `+` keeps SQLite from using an index on that column.
     LOCK_ROOMS = "SELECT", rooms::COLUMNS, "FROM rooms r WHERE", super::fragments::ROOMS_OF_PERSON,
         "AND {|+}r.world = $2 ORDER BY r.id FOR NO KEY UPDATE OF r";
+    LOCK_CHATS = "SELECT", super::sessions::COLUMNS, ", {place|seq} FROM sessions WHERE owner = $1 AND world = $2
+        ORDER BY {id|seq} FOR UPDATE";
+
     CHANGED_LINES = "SELECT line FROM room_lines WHERE", super::fragments::IN_ROOM,
         "AND CAST(line -> 'changes' ->> 'revision' AS integer) > 0";
 
@@ -128,7 +131,8 @@ impl Playthroughs for dyn Database {
     ) -> PortResult<Option<SaveContent>> {
         let find = query!(CONTENT, player.owner, player.world, name);
         let json: Option<String> = self.row("read a save", find).await?;
-        json.map(|json| SaveContent::read(&json, &player.world, player.owner))
+        json.as_deref()
+            .map(serde_json::from_str)
             .transpose()
             .map_err(|error| PortError::terminal("can't read a save", error))
     }
@@ -181,7 +185,8 @@ async fn read_content(
     let json: Option<String> = tx
         .row(query!(CONTENT, player.owner, player.world, name))
         .await?;
-    json.map(|json| SaveContent::read(&json, &player.world, player.owner))
+    json.as_deref()
+        .map(serde_json::from_str)
         .transpose()
         .map_err(SqlError::unreadable)
 }
@@ -189,6 +194,8 @@ async fn read_content(
 /// A player's talks in a world, which nobody else can change until the transaction ends.
 struct LockedTalks {
     username: String,
+    /// Oldest first.
+    chats: Vec<Session>,
     /// The rooms that never had another person, oldest first.
     own_rooms: Vec<Talk>,
     shared_rooms: Vec<Talk>,
@@ -209,8 +216,15 @@ impl LockedTalks {
             .into_iter()
             .partition(|room| room.has_had_only_person(player.owner));
 
+        // The chats are locked in id order, so they are sorted by their position afterwards.
+        let mut chats: Vec<(Session, u64)> = tx
+            .rows(query!(LOCK_CHATS, player.owner, player.world))
+            .await?;
+        chats.sort_by_key(|(_, position)| *position);
+
         Ok(Some(Self {
             username,
+            chats: chats.into_iter().map(|(chat, _)| chat).collect(),
             own_rooms,
             shared_rooms,
         }))

@@ -1,17 +1,17 @@
 //! Copies a playthrough into a save.
 
 use super::{LockedTalks, read_state};
-use crate::chat::room_lines;
+use crate::chat::{room_lines, session_lines};
 use crate::decode_fields;
 use crate::error::{SqlError, SqlResult};
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
-use parlor_model::LineChanges;
-use parlor_model::talks::talk::{Talk, TalkLine};
+use parlor_model::talks::talk::{Talk, TalkLine, TalkState};
+use parlor_model::{LineChanges, Session, SessionLine};
 use parlor_ports::playthroughs::{
     ALL_SAVES_BYTES_MAX, ListedSave, NewSave, PlaythroughRefusal, SAVE_BYTES_MAX, SAVES_MAX,
-    SaveContent, SavedMemory, SavedRoom, WorldPlayer,
+    SaveContent, SavedChat, SavedMemory, SavedRoom, WorldPlayer,
 };
 use parlor_ports::room_store::{PIECE_LINES, TalkLineFilter};
 
@@ -88,6 +88,9 @@ async fn copy_playthrough(
         marks: tx.rows(query!(MARKS, player.owner, player.world)).await?,
         ..SaveContent::default()
     };
+    for chat in talks.chats {
+        content.chats.push(reader.read_chat(chat).await?);
+    }
     for room in talks.own_rooms {
         content.rooms.push(reader.read_room(room).await?);
     }
@@ -143,8 +146,36 @@ impl SaveReader<'_> {
         self.bytes += BYTES_PER_LINE_MIN + text.len() + versions;
     }
 
-    /// Reads a room's lines. It stops early once the save is too large, which the caller then refuses.
-    async fn read_room(&mut self, room: Talk) -> SqlResult<SavedRoom> {
+    /// Reads a chat with its lines. It stops early once the save is too large, which the caller then refuses.
+    async fn read_chat(&mut self, chat: Session) -> SqlResult<SavedChat> {
+        let mut lines = Vec::new();
+        // A chat's lines are numbered without gaps, so they can be paged by counting.
+        for after in (0..chat.line_count).step_by(PIECE_LINES as usize) {
+            if self.is_over_limit() {
+                break;
+            }
+            let piece = query!(session_lines::LINES, chat.id, after, PIECE_LINES);
+            for line in self.tx.rows::<SessionLine>(piece).await? {
+                self.add_line_size(&line.text, &line.changes);
+                lines.push(line);
+            }
+        }
+
+        Ok(SavedChat {
+            id: chat.id,
+            character: chat.character,
+            address: chat.address,
+            title: chat.title,
+            created_at: chat.created_at,
+            updated_at: chat.updated_at,
+            branched_from: chat.branched_from,
+            options: chat.options,
+            lines,
+        })
+    }
+
+    /// Leaves out the room's transient state: connections, turns that are still to be taken, and the invitation.
+    async fn read_room(&mut self, mut room: Talk) -> SqlResult<SavedRoom> {
         let mut lines = Vec::new();
         let mut filter = TalkLineFilter::first(room.id, PIECE_LINES).in_pieces();
         while filter.after < room.state.lines && !self.is_over_limit() {
@@ -158,6 +189,22 @@ impl SaveReader<'_> {
             }
         }
 
-        Ok(SavedRoom::of(room, lines))
+        for member in &mut room.members {
+            member.hosts.clear();
+        }
+        Ok(SavedRoom {
+            id: room.id,
+            created_at: room.created_at,
+            updated_at: room.updated_at,
+            state: TalkState {
+                invitation: None,
+                turns: Vec::new(),
+                stopped: None,
+                lapses: Vec::new(),
+                ..room.state
+            },
+            members: room.members,
+            lines,
+        })
     }
 }

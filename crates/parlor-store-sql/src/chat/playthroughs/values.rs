@@ -1,25 +1,30 @@
 //! Stores lines together with what they do to their players' values.
 
 use super::{LOCK_PLAYER, read_state, write_state};
-use crate::chat::rooms;
+use crate::chat::{rooms, session_edits, session_lines, whole_session};
 use crate::database::Database;
 use crate::error::SqlResult;
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
-use parlor_model::Slug;
 use parlor_model::talks::plot::{ValueRules, ValuedLine};
 use parlor_model::talks::talk::TalkMember;
+use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::room_store::RoomCommit;
+use parlor_ports::session_edits::LineReplacement;
+use parlor_ports::sessions::{AppendResult, NewLine};
 use parlor_ports::value_writes::{Bounded, SetValuesResult, ValueSetting, ValueWrites};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
 statements! {
+    PLAYER_OF_CHAT = "SELECT owner, world FROM sessions WHERE id = $1";
+    LOCK_COUNT = "SELECT lines FROM sessions WHERE id = $1 FOR UPDATE";
+    COUNT_LINE = "UPDATE sessions SET lines = $2, updated_at = greatest(updated_at, $3) WHERE id = $1";
     /// This savepoint has a name of its own, because the writes that it encloses use `SqlTransaction::savepoint`.
     SAVEPOINT = "SAVEPOINT before_lines";
     ROLL_BACK = "ROLLBACK TO before_lines";
@@ -27,6 +32,71 @@ statements! {
 
 #[async_trait]
 impl ValueWrites for dyn Database {
+    async fn append_with_values(
+        &self,
+        line: &NewLine,
+        rules: &ValueRules,
+    ) -> PortResult<Bounded<AppendResult>> {
+        let new_line = line.clone();
+        let rules = rules.clone();
+        self.transaction("add a line that changes values", move |tx| async move {
+            let Some(player) = lock_player_of(&tx, new_line.session).await? else {
+                return Ok(Ok(AppendResult::NoSession));
+            };
+            let Some(line_count) = tx.row::<u32>(query!(LOCK_COUNT, new_line.session)).await?
+            else {
+                return Ok(Ok(AppendResult::NoSession));
+            };
+            let find = query!(session_lines::LINE, new_line.session, new_line.id);
+            if let Some(stored_line) = tx.row(find).await? {
+                return Ok(Ok(AppendResult::Duplicate(stored_line)));
+            }
+
+            let line = new_line.line(line_count + 1);
+            let valued = ValuedLine::new(new_line.session, line.at, &line.changes);
+            if let Err(violation) = apply_to_values(&tx, &player, vec![valued], &rules).await? {
+                return Ok(Err(violation));
+            }
+            tx.run(whole_session::add_lines(
+                new_line.session,
+                std::slice::from_ref(&line),
+            ))
+            .await;
+            tx.run(query!(COUNT_LINE, new_line.session, line.order, line.at))
+                .await;
+            Ok(Ok(AppendResult::Added(line, None)))
+        })
+        .await
+    }
+
+    async fn replace_with_values(
+        &self,
+        replacement: &LineReplacement,
+        rules: &ValueRules,
+    ) -> PortResult<Bounded<Option<Vec<LineReplacement>>>> {
+        let replacement = replacement.clone();
+        let rules = rules.clone();
+        self.transaction("change a line and values", move |tx| async move {
+            let Some(player) = lock_player_of(&tx, replacement.session).await? else {
+                return Ok(Ok(None));
+            };
+            tx.run(query!(SAVEPOINT)).await;
+            let Some(copies) = session_edits::replace_with_copies(&tx, &replacement).await? else {
+                return Ok(Ok(None));
+            };
+
+            let lines = std::iter::once(&replacement)
+                .chain(&copies)
+                .map(|edit| ValuedLine::new(edit.session, edit.line.at, &edit.line.changes));
+            if let Err(violation) = apply_to_values(&tx, &player, lines.collect(), &rules).await? {
+                tx.run(query!(ROLL_BACK)).await;
+                return Ok(Err(violation));
+            }
+            Ok(Ok(Some(copies)))
+        })
+        .await
+    }
+
     async fn commit_with_values(
         &self,
         commits: Vec<RoomCommit>,
@@ -110,6 +180,16 @@ fn valued_lines_by_player(commits: &[RoomCommit]) -> BTreeMap<(Uuid, Slug), Vec<
         }
     }
     by_player
+}
+
+/// Locks the owner of a chat. Returns `None` if the chat is gone.
+async fn lock_player_of(
+    tx: &SqlTransaction,
+    chat: ConversationId,
+) -> SqlResult<Option<WorldPlayer>> {
+    tx.run(query!(session_edits::LOCK_OWNER, chat)).await;
+    let found = tx.row(query!(PLAYER_OF_CHAT, chat)).await?;
+    Ok(found.map(|(owner, world)| WorldPlayer { owner, world }))
 }
 
 /// Applies these lines to the values of a player who is locked. The inner error means that they break one of the rules,

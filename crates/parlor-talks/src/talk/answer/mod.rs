@@ -1,4 +1,4 @@
-//! The single code path for a character's answer: in a stored talk, and for a program that supplies its own talk.
+//! The single code path for a character's answer: in a chat, in a room, and for a program that supplies its own talk.
 //!
 //! ```text
 //! turn, lines heard ─▶ prompt, with care ─▶ facts, memories ─▶ dialect ─▶ pieces, then the whole line
@@ -24,6 +24,7 @@ mod turn;
 mod values;
 
 pub(crate) use self::heard::{AudibleLine, HeardTalk};
+pub(crate) use self::line_marker::ChatMarks;
 pub(crate) use self::prepared::PreparedAnswer;
 
 use self::danger::{DangerFinding, SideChecks};
@@ -67,11 +68,18 @@ impl Answerer {
             memory: TalkMemory::new(parts.memory.clone()),
             side_checks: SideChecks::new(LineMarker {
                 parts: parts.clone(),
+                chats: None,
             }),
             filtered_talks: Arc::new(FilteredTalks::new(parts.data_cache())),
             parts,
             treatments: Treatments::new(),
         }
+    }
+
+    /// Lets the answerer mark the lines of chats in which a model notices a danger, or that a filter rejects.
+    pub(crate) fn with_chats(mut self, chats: Arc<dyn ChatMarks>) -> Self {
+        self.side_checks.marker.chats = Some(chats);
+        self
     }
 
     /// Prepares a turn in a stored talk: builds the prompt, checks the answered line for a danger, and adds the plot.
@@ -303,7 +311,11 @@ impl Answerer {
             .lines
             .last()
             .filter(|line| is_first_answer && line.id == turn.cause && !line.changes.rejected);
-        let Some((line, account)) = line.zip(context.account_at(turn.to)) else {
+        // A script's turn in a chat doesn't know the account, and its line was judged when it was said.
+        let account = context
+            .account_at(turn.to)
+            .filter(|account| !account.is_nil());
+        let Some((line, account)) = line.zip(account) else {
             return Ok(DangerFinding::default());
         };
 

@@ -72,6 +72,6 @@ impl Answerer {
         let Some(id) = context.turn.rewrites else {
             return Ok(None);
         };
-        self.parts.store().room_line(context.talk.id, id).await
+        self.parts.store().talk_line(context.talk, id).await
     }
 }

@@ -15,7 +15,7 @@ pub(crate) struct ConnectionLimits {
 
 /// Counts connections. Its clones share one count.
 #[derive(Clone, Default)]
-pub(crate) struct ConnectionCounter(Arc<Mutex<ConnectionCounts>>);
+pub struct ConnectionCounter(Arc<Mutex<ConnectionCounts>>);
 
 #[derive(Default)]
 struct ConnectionCounts {

@@ -3,7 +3,7 @@
 use super::connections::ConnectionPermit;
 use super::wait::AnswerWait;
 use parlor_model::talks::talk::{NamedTalkLine, SeatNumber};
-use parlor_services::talk::connection::{TalkSlot, TalkUpdate};
+use parlor_services::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 
@@ -13,7 +13,7 @@ pub(super) const UNREAD_MAX: usize = 256;
 /// The parameters of a new connection.
 pub(crate) struct NewListener {
     pub(crate) permit: ConnectionPermit,
-    pub(crate) slot: TalkSlot,
+    pub(crate) seat: SeatNumber,
     /// It gets the lines after this order.
     pub(crate) known_through: u32,
     pub(crate) wants_pieces: bool,
@@ -22,7 +22,6 @@ pub(crate) struct NewListener {
 pub(super) struct Listener {
     pub(super) permit: ConnectionPermit,
     pub(super) seat: SeatNumber,
-    pub(super) only_chat: bool,
     /// The order of the latest line that was sent, or skipped because its person did not hear it.
     pub(super) known_through: u32,
     wants_pieces: bool,
@@ -38,8 +37,7 @@ impl Listener {
         let (queue, updates) = mpsc::channel(UNREAD_MAX);
         let listener = Self {
             permit: new.permit,
-            seat: new.slot.seat,
-            only_chat: new.slot.only_chat,
+            seat: new.seat,
             known_through: new.known_through,
             wants_pieces: new.wants_pieces,
             is_withheld: false,
@@ -47,6 +45,10 @@ impl Listener {
             queue: Some(queue),
         };
         (listener, updates)
+    }
+
+    pub(super) fn is_listening(&self) -> bool {
+        self.queue.is_some()
     }
 
     /// Sends the lines that are new to this connection and that its person heard. `lines` must have no gaps up to

@@ -31,11 +31,23 @@ impl TalkListeners {
         self.0.is_empty()
     }
 
-    /// True if somebody is at the table in this seat.
     pub(crate) fn has_seat(&self, seat: SeatNumber) -> bool {
+        self.0.iter().any(|listener| listener.seat == seat)
+    }
+
+    /// False once this connection has left, or gets nothing more.
+    pub(crate) fn is_listening(&mut self, slot: TalkSlot) -> bool {
+        self.find(slot)
+            .is_some_and(|listener| listener.is_listening())
+    }
+
+    /// The order up to which all active connections have received their lines.
+    pub(crate) fn known_to_all(&self) -> Option<u32> {
         self.0
             .iter()
-            .any(|listener| listener.seat == seat && !listener.only_chat)
+            .filter(|listener| listener.is_listening())
+            .map(|listener| listener.known_through)
+            .min()
     }
 
     fn find(&mut self, slot: TalkSlot) -> Option<&mut Listener> {
@@ -72,13 +84,6 @@ impl TalkListeners {
     pub(crate) fn tell_all(&mut self, update: &TalkUpdate) {
         for listener in &mut self.0 {
             listener.send(update.clone());
-        }
-    }
-
-    /// Ends the connections that are for a chat alone.
-    pub(crate) fn end_chat(&mut self) {
-        for listener in self.0.iter_mut().filter(|listener| listener.only_chat) {
-            listener.send(TalkUpdate::Gone);
         }
     }
 

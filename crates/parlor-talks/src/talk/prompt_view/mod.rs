@@ -9,7 +9,7 @@ use super::history::{HistoryReader, HistorySpan, WitnessedLines};
 use super::room_turn::heard_line_filter;
 use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::RoomRules;
-use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_model};
+use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_prompts, chat_model};
 use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, LineCare, SpeakerRole};
 use parlor_ports::room_store::TalkLineFilter;
@@ -121,12 +121,12 @@ impl PromptViewer<'_> {
     /// Loads the requested line, with its talk and its speaker as a prompt shows them.
     async fn find(&self, request: PromptRequest) -> Result<FoundAnswer, TalkError> {
         let store = self.parts.store();
-        let mut stored = store
-            .room(request.talk)
+        let stored = store
+            .talk(request.talk, None)
             .await?
             .ok_or(TalkError::UnknownRoom)?;
         let line = store
-            .room_line(stored.id, request.answer)
+            .talk_line(&stored, request.answer)
             .await?
             .ok_or(TalkError::UnknownLine(request.answer))?;
 
@@ -134,16 +134,31 @@ impl PromptViewer<'_> {
             .parts
             .runtime(&stored.world)
             .ok_or(TalkError::CharacterLeft)?;
-        // This comes first, so that no error reveals who said a line that the person didn't hear.
-        self.seat_if_answered(&stored, &line)?;
-
-        stored.fill_in_owner_name(self.person.name.as_deref());
-        RoomRules::follow_cast(&mut stored, runtime.engine.world());
-        let room = RoomRules::for_prompts(&stored).into_owned();
-        let character = room
-            .member(line.seat)
-            .and_then(|speaker| character_at(&runtime, &room, speaker))
-            .ok_or(TalkError::CharacterLeft)?;
+        let (room, character) = match stored.partner() {
+            // Only a chat has a partner.
+            Some(partner) => {
+                let character = runtime
+                    .engine
+                    .world()
+                    .chat_partner(partner, stored.owner)
+                    .map(|character| character.with_name(&character.name_in_talks()))
+                    .ok_or(TalkError::CharacterLeft)?;
+                (
+                    chat_for_prompts(stored, &character, self.person.name.as_deref()),
+                    character,
+                )
+            }
+            None => {
+                // This comes first, so that no error reveals who said a line that the person didn't hear.
+                self.seat_if_answered(&stored, &line)?;
+                let room = RoomRules::for_prompts(&stored).into_owned();
+                let character = room
+                    .member(line.seat)
+                    .and_then(|speaker| character_at(&runtime, &room, speaker))
+                    .ok_or(TalkError::CharacterLeft)?;
+                (room, character)
+            }
+        };
         Ok(FoundAnswer {
             runtime,
             room,
@@ -187,7 +202,7 @@ impl PromptViewer<'_> {
                 after: span.after,
                 ..TalkLineFilter::first(room.id, span.lines())
             };
-            store.room_lines(filter).await?
+            store.talk_lines(room, filter).await?
         } else {
             store.heard_lines(&heard_line_filter(context, span)).await?
         };

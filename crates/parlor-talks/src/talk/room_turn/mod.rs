@@ -1,6 +1,5 @@
 //! Writes the words of a turn in a room: in the process that holds the room, or in a `mind`.
 
-pub(super) mod cached_lines;
 mod gossip;
 mod prompt;
 
@@ -8,51 +7,28 @@ pub(super) use self::prompt::heard_line_filter;
 
 use super::answer::Answerer;
 use crate::talk::parts::TalkParts;
-use parlor_model::AnswerState;
-use parlor_model::talks::talk::{Privacy, RoomTurn, RoomTurnKind, Talk, TurnWords};
-use parlor_ports::cache::Cache;
+use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, Talk};
+use parlor_ports::PortResult;
 use parlor_ports::store::TalkStore;
-use parlor_ports::{PortError, PortResult};
 use parlor_services::completion::CompletionError;
+use parlor_services::talk::turn::{TurnEnd, TurnNews, TurnWords};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
+
+/// Retry delays of a turn: for an unavailable store or a paused world, and for a model that gives no delay of its
+/// own.
+pub(crate) const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const MODEL_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// A prompt that takes longer than this is waiting for a check or a summary. People then see who is about to speak, and can
 /// stop them.
 const PREPARING_UNSEEN_MAX: Duration = Duration::from_secs(1);
 
-/// What the writer of a turn reports along the way.
-pub(crate) enum TurnNews {
-    /// The prompt is ready.
-    Prompted {
-        privacy: Privacy,
-        is_scripted: bool,
-    },
-    /// The character begins to write.
-    Begun,
-    Piece(String),
-}
-
-/// The result of an attempt to write a turn.
-pub(crate) enum TurnEnd {
-    Said(TurnWords),
-    /// The turn can never be taken, because a member or a line that it needs is gone, or it is gossip that is refused.
-    Void,
-    /// No text could be generated, and there will be no retry.
-    Failed(AnswerState),
-    /// It was stopped, or the turn has changed.
-    Unwanted,
-    /// The model can't answer yet.
-    Delayed(PortError),
-}
-
 pub(crate) struct TurnWriter<'a> {
     pub(crate) parts: &'a TalkParts,
     pub(crate) answerer: &'a Answerer,
-    /// Where the latest lines of a chat are looked for before the store is asked.
-    pub(crate) cache: Option<&'a dyn Cache>,
 }
 
 impl TurnWriter<'_> {
@@ -98,26 +74,17 @@ impl TurnWriter<'_> {
         };
         let said = match said {
             Ok(said) => said,
-            Err(CompletionError::NoWords { cause, .. })
-                if cause.is_retryable() && turn.rewrites.is_none() =>
-            {
-                return Ok(TurnEnd::Delayed(cause));
+            Err(CompletionError::NoWords { cause, .. }) if cause.is_retryable() => {
+                tell(TurnNews::Delayed(cause.state())).await;
+                let wait = cause.retry_after().unwrap_or(MODEL_AGAIN_AFTER);
+                sleep(wait.clamp(AGAIN_AFTER, MODEL_AGAIN_AFTER)).await;
+                return Ok(TurnEnd::Again);
             }
             Err(error) => {
                 tracing::warn!(%error, room = %room.id, "no words found");
-                return Ok(TurnEnd::Failed(match error {
-                    CompletionError::NoWords { cause, .. } => cause.state(),
-                    _ => AnswerState::Unavailable,
-                }));
+                return Ok(TurnEnd::Failed);
             }
         };
-
-        // A line is better left as it is than rewritten by a fallback.
-        if said.marks.fallback && turn.rewrites.is_some() {
-            return Ok(TurnEnd::Failed(
-                said.trouble.unwrap_or(AnswerState::Unavailable),
-            ));
-        }
 
         // A script's fallback line passes nothing on.
         let is_empty_gossip = turn.kind == RoomTurnKind::Gossip && said.marks.fallback;
@@ -128,8 +95,6 @@ impl TurnWriter<'_> {
         Ok(TurnEnd::Said(TurnWords {
             text: said.text,
             is_scripted,
-            is_slow: false,
-            privacy,
             trouble: said.trouble,
             verdict: said.verdict,
             marks: said.marks,

@@ -10,7 +10,6 @@ use parlor_memory::turn::{TurnContext, character_at, chat_model};
 use parlor_model::talks::talk::{Privacy, RoomTurn, RoomTurnKind, Talk, TalkLine};
 use parlor_model::{ChatTask, Dice, Name};
 use parlor_ports::PortResult;
-use parlor_ports::cache::LINES_MAX;
 use parlor_ports::memories::HeardLineFilter;
 use parlor_runtime::WorldRuntime;
 use parlor_world::{Prompt, Purpose, Quote};
@@ -42,42 +41,37 @@ impl TurnWriter<'_> {
         }
 
         let store = &**self.store();
-        if turn.kind == RoomTurnKind::Gossip {
+        // Find the line that the turn answers. An unprompted turn has none.
+        let mut line_to_answer = None;
+        if !turn.task.is_unprompted() {
             let cause = store.room_line(room.id, turn.cause).await?;
-            return match cause.filter(|cause| context.is_own_memory(cause)) {
-                Some(cause) => self.prepare_gossip(runtime, &context, cause).await,
-                None => Ok(None),
+            let Some(cause) = cause.filter(|cause| context.is_own_memory(cause)) else {
+                return Ok(None);
             };
+            if turn.kind == RoomTurnKind::Gossip {
+                return self.prepare_gossip(runtime, &context, cause).await;
+            }
+            line_to_answer = Some(cause);
         }
 
         // A line is rewritten or continued from what was known when it was said.
-        let mut line_to_answer = None;
         let mut before = room.state.lines + 1;
         if let Some(line) = turn.rewrites {
             let Some(original) = store.room_line(room.id, line).await? else {
                 return Ok(None);
             };
             before = original.order;
-            line_to_answer = (turn.task == ChatTask::Continue).then_some(original);
+            if turn.task == ChatTask::Continue {
+                line_to_answer = Some(original);
+            }
         }
 
         let listener_count = room.members.len() - 1;
         let reader = HistoryReader::of(&runtime, &context.character, listener_count).await;
         let span = HistorySpan::through(before - 1, runtime.engine.world(), reader);
-        let lines = self.heard_lines(&context, span).await?;
-
-        // Find the line that the turn answers, which is nearly always among those. A turn may be its own cause.
-        if !turn.task.is_unprompted() && turn.rewrites != Some(turn.cause) {
-            let cause = match lines.iter().rfind(|line| line.id == turn.cause) {
-                Some(cause) => Some(cause.clone()),
-                None => store.room_line(room.id, turn.cause).await?,
-            };
-            line_to_answer = cause.filter(|cause| context.is_own_memory(cause));
-            if line_to_answer.is_none() {
-                return Ok(None);
-            }
-        }
-
+        let lines = store
+            .heard_lines(&heard_line_filter(&context, span))
+            .await?;
         let follows_unmatched = line_to_answer
             .as_ref()
             .is_some_and(|cause| RoomRules::follows_unmatched_answer(turn, cause, &lines));
@@ -112,35 +106,6 @@ impl TurnWriter<'_> {
             return Ok(None);
         }
         Ok(Some((prepared, privacy)))
-    }
-
-    /// Reads the lines of a span that the speaker has heard. The cache is trusted while no line was ever edited.
-    async fn heard_lines(
-        &self,
-        context: &TurnContext<'_>,
-        span: HistorySpan,
-    ) -> PortResult<Vec<TalkLine>> {
-        let room = context.talk;
-        let is_cacheable =
-            room.is_chat() && room.state.changes == 0 && (1..=LINES_MAX).contains(&span.lines());
-        let cache = self.cache.filter(|_| is_cacheable);
-
-        if let Some(cache) = cache
-            && let Some(lines) = self.parts.lines.read(cache, room, span).await
-        {
-            return Ok(lines);
-        }
-
-        let lines = self
-            .store()
-            .heard_lines(&heard_line_filter(context, span))
-            .await?;
-        if let Some(cache) = cache {
-            // An unavailable cache logs its own error.
-            let _ = cache.add_lines(&[(room.id, lines.clone())].into()).await;
-        }
-
-        Ok(lines)
     }
 
     /// The prompt with which the speaker passes on the line `heard`. `None` if the speaker has been made to forget that

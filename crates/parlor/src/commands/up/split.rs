@@ -211,6 +211,7 @@ fn environment(
         "PARLOR_TRUSTED_PROXIES",
         &settings.trusted_proxies.join(","),
     );
+    set("PARLOR_ROOMS_BY_MIND", &settings.rooms_by_mind);
     set("PARLOR_WEB", &settings.web);
     set("PARLOR_OPS", &variant_name(&settings.ops));
     set("PARLOR_LIMITS__MESSAGE_BYTES", &limits.message_bytes);

@@ -4,7 +4,7 @@ import { ask, client, Refusal } from '../../api/client';
 import { fittedPicture } from '../../editor/files';
 import { sentence } from '../../editor/requests';
 import { plural } from '../../format';
-import { chats } from '../../talks/chats';
+import { sessions } from '../../talks/sessions';
 import { personas } from '../../you/personas.svelte';
 import { addCardOnce } from '../card';
 import type { PickedFile } from '../dropped';
@@ -147,7 +147,7 @@ export class TavernMove implements ImportPlan {
     const file = whole === text ? picked.file : new File([whole], picked.file.name);
     const persona = this.#personas.get(personaOf(text));
     const choices = { title, separate: true, keep_dates: true, once: true, ...(persona ? { persona } : {}), ...(kind === 'group chat' ? { members: members.join() } : {}) };
-    const { isNew, notes } = await chats.import(character, file, choices);
+    const { isNew, notes } = await sessions.import(character, file, choices);
     // Without their counts, the same notes of many chats can be listed together.
     return stored(isNew, notes.map((one) => one.replace(/: [\d,]+\.$/, '.')));
   }

@@ -8,19 +8,20 @@
 
   interface Props {
     entry: Entry;
-    /** The name of the character who remembers it. */
+    /** The name of the character who remembers it, and their id if it is known. */
     name: string;
+    character: string | null;
     /** Called when the link to its talk is followed. */
     onleave: () => void;
   }
-  let { entry, name, onleave }: Props = $props();
+  let { entry, name, character, onleave }: Props = $props();
 
   const origin = $derived(
     { you: 'You said', notebook: entry.talk_id === null ? 'You added' : 'You corrected', character: `${name} said`, other: `${entry.from} said` }[entry.source],
   );
   const listed = $derived(talkList().all.find(({ id }) => id === entry.talk_id));
-  /** The list may have only the latest talks. The URL of a table also leads to a chat. */
-  const path = $derived(listed?.path ?? (entry.talk_id && talkList().hasOlder ? to.room(entry.talk_id) : null));
+  /** The list has every room, but only the latest chats. */
+  const path = $derived(listed?.path ?? (entry.talk_id && character && talkList().hasOlder ? to.chatWith(character, entry.talk_id) : null));
 </script>
 
 <p class="speech" dir="auto"><Emphasised text={entry.text} /></p>

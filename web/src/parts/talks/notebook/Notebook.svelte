@@ -107,7 +107,7 @@
             {#if corrected === entry.id}
               <Correction text={entry.text} save={(text) => change(notebook.change(entry, { text }), 'Corrected.')} onclose={closeCorrection} />
             {:else}
-              <EntryWords {entry} {name} {onleave} />
+              <EntryWords {entry} {name} character={acquaintance.id} {onleave} />
               <div class="tools">
                 <LineTool Icon={Pencil} label="Correct" onclick={() => (corrected = entry.id)} />
                 <LineTool Icon={entry.pinned ? PinOff : Pin} label={entry.pinned ? 'Unpin' : 'Pin'} onclick={() => pin(entry)} />

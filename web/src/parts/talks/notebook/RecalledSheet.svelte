@@ -1,14 +1,15 @@
 <script lang="ts">
   import { Answer } from '../../../lib/api/answer.svelte';
+  import { ChatTalk } from '../../../lib/talks/chat.svelte';
+  import type { AnyTalk } from '../../../lib/talks/company';
   import { recalledFor } from '../../../lib/talks/notebook';
-  import type { Talk } from '../../../lib/talks/talk.svelte';
   import Sheet from '../../Sheet.svelte';
   import EntryWords from './EntryWords.svelte';
 
   /** `line` is the id of an answer, and `name` that of its speaker. */
-  let { talk, line, name, onclose }: { talk: Talk; line: string; name: string; onclose: () => void } = $props();
+  let { talk, line, name, onclose }: { talk: AnyTalk; line: string; name: string; onclose: () => void } = $props();
 
-  const recalled = new Answer(() => recalledFor(talk.id ?? '', line));
+  const recalled = new Answer(() => (talk instanceof ChatTalk ? recalledFor('sessions', talk.session ?? '', line) : recalledFor('rooms', talk.id, line)));
 </script>
 
 <Sheet title="What {name} recalled" about="Earlier lines that were relevant to what you said, best first" {onclose}>
@@ -19,7 +20,7 @@
   {:else if recalled.value}
     <ul>
       {#each recalled.value as entry (entry.id)}
-        <li><EntryWords {entry} {name} onleave={onclose} /></li>
+        <li><EntryWords {entry} {name} character={talk instanceof ChatTalk ? talk.character : null} onleave={onclose} /></li>
       {/each}
     </ul>
   {/if}

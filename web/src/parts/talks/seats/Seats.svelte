@@ -7,12 +7,12 @@
   import NotebookPen from '@lucide/svelte/icons/notebook-pen';
   import X from '@lucide/svelte/icons/x';
   import type { Member } from '../../../lib/talks/rooms';
-  import type { Table } from '../../../lib/talks/talk.svelte';
+  import type { RoomTalk } from '../../../lib/talks/room.svelte';
   import AiMark from '../AiMark.svelte';
   import MemberFace from '../MemberFace.svelte';
 
   interface Props {
-    talk: Table;
+    talk: RoomTalk;
     label: string;
     members: readonly Member[];
     /** Passed only if the user may remove seats. */

@@ -3,7 +3,7 @@
   import { Acquaintance } from '../../../lib/talks/acquaintance.svelte';
   import { talkList } from '../../../lib/talks/list.svelte';
   import { rooms, type Member, type Room } from '../../../lib/talks/rooms';
-  import type { Table } from '../../../lib/talks/talk.svelte';
+  import type { RoomTalk } from '../../../lib/talks/room.svelte';
   import { to } from '../../../lib/route';
   import { router } from '../../../lib/router.svelte';
   import { worlds } from '../../../lib/worlds.svelte';
@@ -17,7 +17,7 @@
   import Seats from './Seats.svelte';
 
   interface Props {
-    talk: Table;
+    talk: RoomTalk;
     room: Room;
   }
   let { talk, room }: Props = $props();
@@ -85,7 +85,7 @@
         meaning={room.share_story
           ? 'People who have a seat, or get one, can read what was said while no other person had one, except whispers, the answers that drew on them, and lines about a danger. Switching it off affects only those who come later.'
           : 'Off: what was said while no other person had a seat is kept from people who come. Whoever has been told it keeps it.'}
-        save={(isShared: boolean) => talk.change({ share_story: isShared })}
+        save={(isShared: boolean) => talk.shareStory(isShared)}
       />
     </section>
   {/if}
@@ -98,7 +98,7 @@
   {#if room.is_owner}
     <section {@attach showIfNew}>
       <h3>Invite people</h3>
-      <Invitation room={room.id} isOut={room.has_invitation} share={asksToShare ? (isShared) => talk.change({ share_story: isShared }) : null} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
+      <Invitation room={room.id} isOut={room.has_invitation} share={asksToShare ? (isShared) => talk.shareStory(isShared) : null} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
     </section>
   {:else}
     <!-- The owner finds these among the talk's settings. -->

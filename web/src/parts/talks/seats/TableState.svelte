@@ -1,9 +1,9 @@
 <script lang="ts">
   import Armchair from '@lucide/svelte/icons/armchair';
-  import type { Table } from '../../../lib/talks/talk.svelte';
+  import type { RoomTalk } from '../../../lib/talks/room.svelte';
 
   /** Shows above the text box that the user is away, or to whom they whisper. */
-  let { talk }: { talk: Table } = $props();
+  let { talk }: { talk: RoomTalk } = $props();
 
   const chosen = $derived(talk.members.filter(({ seat }) => talk.whisper?.includes(seat)));
   /**

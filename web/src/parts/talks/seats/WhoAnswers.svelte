@@ -1,9 +1,9 @@
 <script lang="ts">
   import { ask, client } from '../../../lib/api/client';
-  import type { Table } from '../../../lib/talks/talk.svelte';
+  import type { RoomTalk } from '../../../lib/talks/room.svelte';
 
   /** Shows who will answer the line that is being written. A press chooses somebody else for that line. */
-  let { talk }: { talk: Table } = $props();
+  let { talk }: { talk: RoomTalk } = $props();
 
   const ASK_AFTER_MS = 300;
 

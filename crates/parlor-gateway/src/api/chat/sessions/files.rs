@@ -156,7 +156,7 @@ impl ImportedSession {
         notes: Vec<String>,
         cost: ImportCost,
     ) -> Result<Self, Problem> {
-        let (session, room) = match talk.kind() {
+        let (session, room) = match talk.kind {
             TalkKind::Chat => (Some(SessionShape::of(talk, worlds)?), None),
             TalkKind::Room => (None, Some(RoomShape::of(talk, talk.owner, worlds))),
         };
@@ -221,7 +221,7 @@ pub(crate) async fn estimate_import(
         (status = 400, description = "`invalid_chat`"),
         (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_character`, `unknown_persona`, `no_talks_here`, `no_rooms_here`"),
-        (status = 409, description = "`room_full`"),
+        (status = 409, description = "`room_full`, `too_many_rooms`"),
         (status = 422, description = "`invalid_title`, `invalid_note`, `missing_characters`"),
         (status = 429, description = "`too_fast`"),
     ))]

@@ -50,10 +50,10 @@ impl SideCheck {
     async fn withdraw_alarm(&self, checked: CheckedLine) -> PortResult<()> {
         let marker = &self.shared.marker;
         let store = marker.parts.store();
-        let Some(talk) = store.room(checked.talk).await? else {
+        let Some(talk) = store.talk(checked.talk, None).await? else {
             return Ok(());
         };
-        let Some(line) = store.room_line(talk.id, checked.id).await? else {
+        let Some(line) = store.talk_line(&talk, checked.id).await? else {
             return Ok(());
         };
         // The verdict says nothing about the words of an edit.
@@ -66,7 +66,7 @@ impl SideCheck {
             after: line.order.saturating_sub(NEAR_LINES),
             ..TalkLineFilter::first(talk.id, 2 * NEAR_LINES)
         };
-        let mut near = store.room_lines(filter).await?;
+        let mut near = store.talk_lines(&talk, filter).await?;
         near.retain(|other| other.account == line.account);
         for marked in lines_of_alarm(&near, &line) {
             if is_doubtful(marked) || (has_ended_stretch && marked.id == line.id) {

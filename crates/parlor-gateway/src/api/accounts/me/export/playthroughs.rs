@@ -5,7 +5,7 @@ use crate::ws::values::ValuesShape;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::{Playthrough, ValueMap};
 use parlor_model::{Slug, SpeakerRole};
-use parlor_ports::playthroughs::{ListedSave, SaveContent, SavedRoom};
+use parlor_ports::playthroughs::{ListedSave, SaveContent, SavedChat, SavedRoom};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -75,14 +75,22 @@ impl ExportedPlaythrough {
 impl ExportedSave {
     /// A save with the texts that it holds: its talks' titles, notes and lines, and what characters remember.
     pub(super) fn of(save: ListedSave, content: SaveContent) -> Self {
-        let notes = content
+        let chat_settings = content
+            .chats
+            .iter()
+            .map(|chat| (chat.title.as_deref(), &chat.options));
+        let room_settings = content
             .rooms
             .iter()
-            .flat_map(|room| [&room.state.title, &room.state.options.note])
+            .map(|room| (Some(&*room.state.title), &room.state.options));
+        let notes = chat_settings
+            .chain(room_settings)
+            .flat_map(|(title, options)| [title.unwrap_or_default(), &options.note])
             .filter(|text| !text.is_empty())
-            .cloned()
+            .map(str::to_owned)
             .collect();
 
+        let chats = content.chats.into_iter().map(lines_of_chat);
         let rooms = content.rooms.into_iter().map(lines_of_room);
 
         let memories = content
@@ -97,13 +105,29 @@ impl ExportedSave {
             saved_at: save.saved_at,
             data: content.data,
             notes,
-            talks: rooms.collect(),
+            talks: chats.chain(rooms).collect(),
             memories: memories
                 .chain(entries)
                 .filter(|text| !text.is_empty())
                 .collect(),
         }
     }
+}
+
+fn lines_of_chat(chat: SavedChat) -> Vec<ExportedSavedLine> {
+    chat.lines
+        .into_iter()
+        .filter(|line| !line.changes.deleted)
+        .map(|line| {
+            let is_by_character = line.role == SpeakerRole::Ai && !line.changes.plot.is_narration();
+            ExportedSavedLine {
+                character: is_by_character.then(|| chat.address.to_string()),
+                role: line.role,
+                content: line.text,
+                timestamp: line.at,
+            }
+        })
+        .collect()
 }
 
 /// The lines of a saved room that its person heard.
@@ -120,12 +144,7 @@ fn lines_of_room(room: SavedRoom) -> Vec<ExportedSavedLine> {
                 .find(|member| member.seat == line.seat)
                 .and_then(|member| member.character.as_ref());
             ExportedSavedLine {
-                character: character.map(|character| {
-                    room.chat_address
-                        .as_ref()
-                        .unwrap_or(&character.slug)
-                        .to_string()
-                }),
+                character: character.map(|character| character.slug.to_string()),
                 role: line.role,
                 content: line.text,
                 timestamp: line.at,

@@ -1,1 +1,0 @@
-import"./index-q47AviQ3.js";import{t}from"./Sheet-CrNNlkH.js";import{t as e}from"./AccountForm-DjgBv9Z.js";function n(n,r){t(n,{title:`A nest of your own`,about:`An account keeps your companions for you`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get beginsNew(){return r.isNew},get forNest(){return r.world},level:3})},$$slots:{default:!0}})}export{n as default};

@@ -1,0 +1,1 @@
+import"./index-OQJcnS3a.js";import{t}from"./Sheet-MrGz-b5.js";import{t as e}from"./AccountForm-C6ZY0LR.js";function n(n,r){t(n,{title:`A nest of your own`,about:`An account keeps your companions for you`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get beginsNew(){return r.isNew},get forNest(){return r.world},level:3})},$$slots:{default:!0}})}export{n as default};

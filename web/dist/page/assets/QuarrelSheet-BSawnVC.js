@@ -1,0 +1,1 @@
+import"./index-OQJcnS3a.js";import{t}from"./Sheet-MrGz-b5.js";import{t as e}from"./QuarrelList-T3SDvH3.js";function n(n,r){t(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

@@ -1,0 +1,1 @@
+import{Fr as e,Pr as i,er as n,kr as r}from"./index-OQJcnS3a.js";import{t}from"./Wall-xxyUz5m.js";function a(a,o){e(o,!0);{let e=r(()=>o.live.reader.current?.from??null);t(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return n(e)}})}i()}export{a as default};

@@ -1,1 +1,0 @@
-import{Dr as e,Or as i,Sr as n,qn as r}from"./index-q47AviQ3.js";import{t}from"./Wall-Bj51mFo.js";function a(a,o){i(o,!0);{let e=n(()=>o.live.reader.current?.from??null);t(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return r(e)}})}e()}export{a as default};

@@ -1,1 +1,0 @@
-import{dr as e}from"./index-q47AviQ3.js";var t=e({all:[]});function n(e){try{return localStorage.getItem(`parlor.voice.${e}`)??``}catch{return``}}function r(e,t){try{return localStorage.setItem(`parlor.voice.${e}`,t),!0}catch{return!1}}export{n,t as r,r as t};

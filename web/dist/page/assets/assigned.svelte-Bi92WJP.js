@@ -1,0 +1,1 @@
+import{vr as e}from"./index-OQJcnS3a.js";var t=e({all:[]});function n(e){try{return localStorage.getItem(`parlor.voice.${e}`)??``}catch{return``}}function r(e,t){try{return localStorage.setItem(`parlor.voice.${e}`,t),!0}catch{return!1}}export{n,t as r,r as t};

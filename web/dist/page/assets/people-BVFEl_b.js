@@ -1,1 +1,0 @@
-import{yt as e}from"./index-q47AviQ3.js";function t({about:t,likes:n}){return t?.trim()||(n.length>0?`Likes ${e(n.slice(0,3))}.`:``)}export{t};

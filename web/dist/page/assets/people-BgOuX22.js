@@ -1,0 +1,1 @@
+import{Et as e}from"./index-OQJcnS3a.js";function t({about:t,likes:n}){return t?.trim()||(n.length>0?`Likes ${e(n.slice(0,3))}.`:``)}export{t};

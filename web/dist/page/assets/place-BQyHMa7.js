@@ -1,1 +1,0 @@
-import{Mt as e}from"./index-q47AviQ3.js";var t=e(()=>({left:null}));export{t};

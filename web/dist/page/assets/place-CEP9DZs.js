@@ -1,0 +1,1 @@
+import{zt as e}from"./index-OQJcnS3a.js";var t=e(()=>({left:null}));export{t};

@@ -1,0 +1,1 @@
+import{Bt as e,Vt as t}from"./index-OQJcnS3a.js";var n=`operator`,r=new Map;addEventListener(`beforeunload`,e=>{r.size>0&&e.preventDefault()});var i=t=>r.get(t)??e(n,`world.${t}`);function a(e,i){i===null?r.delete(e):r.set(e,i),t(n,`world.${e}`,i)}export{i as n,a as t};

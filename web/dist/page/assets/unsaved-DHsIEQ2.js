@@ -1,1 +1,0 @@
-import{Nt as e,Pt as t}from"./index-q47AviQ3.js";var n=`operator`,r=new Map;addEventListener(`beforeunload`,e=>{r.size>0&&e.preventDefault()});var i=t=>r.get(t)??e(n,`world.${t}`);function a(e,i){i===null?r.delete(e):r.set(e,i),t(n,`world.${e}`,i)}export{i as n,a as t};

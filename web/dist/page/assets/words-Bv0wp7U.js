@@ -1,1 +1,0 @@
-import{W as e}from"./index-q47AviQ3.js";var t=8,n=200;function r(r){let i=[...new Set(e(r).match(/[\p{L}\p{M}\p{N}](?:\S*[\p{L}\p{M}\p{N}])?/gu)??[])],a=new Set(i.toSorted((e,t)=>t.length-e.length).slice(0,t));return[...i.filter(e=>a.has(e)).join(` `)].slice(0,n).join(``)}export{r as t};
