@@ -230,6 +230,14 @@ impl Scratch {
         flags
     }
 
+    /// The address of its database.
+    ///
+    /// # Panics
+    /// It has none.
+    pub fn database_url(&self) -> &str {
+        &self.database.as_ref().expect("a shared setting").url
+    }
+
     /// The flag for a cache that this environment's processes share.
     ///
     /// # Panics

@@ -3,6 +3,7 @@
 mod answer_text;
 pub(crate) mod any_character;
 mod branches;
+mod chat_contract;
 mod chat_files;
 mod chat_import_cost;
 mod chats;
