@@ -78,7 +78,7 @@ async fn whisper_at_a_table(chat: &ModelChat, ann: &Guest, id: &str) {
 }
 
 #[tokio::test]
-async fn frames_keep_their_format() {
+async fn a_chats_socket_sends_the_released_frames_and_closes_on_an_invitation() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Guest::up(&chat.api, "Ann").await;
 
@@ -124,7 +124,7 @@ async fn frames_keep_their_format() {
 }
 
 #[tokio::test]
-async fn responses_keep_their_format() {
+async fn the_routes_of_a_chat_give_the_released_responses() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Guest::up(&chat.api, "Ann").await;
     let talk = chat.talk(&ann.0).await;
@@ -156,7 +156,7 @@ async fn responses_keep_their_format() {
 }
 
 #[tokio::test]
-async fn webhooks_keep_their_format_and_never_carry_a_tables_line() {
+async fn session_webhooks_have_the_released_format_and_no_line_of_a_table() {
     let receiver = Receiver::start(|_, _| (204, String::new())).await;
     let chat = ModelChat::plain(Setting::Embedded).await;
     let added = chat
@@ -195,7 +195,7 @@ async fn webhooks_keep_their_format_and_never_carry_a_tables_line() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test-all"]
-async fn messages_and_views_keep_their_format_and_never_hold_a_tables_line() {
+async fn a_chats_queues_and_views_have_the_released_format_and_no_line_of_a_table() {
     let chat = ModelChat::plain(Setting::Split).await;
     let world = &chat.scratch.world;
     let broker = Plain::connect(chat.scratch.amqp()).await;
